@@ -363,7 +363,7 @@ export const SETTINGS = {
   'scheduled.records.max': {
     schema: z.int().min(0).max(60_000_000),
     default: 3_000_000,
-    doc: 'The maximum number of pending scheduled records in the cluster. Topics with few records share a reserve of another tenth. Each of the six partitions of `__flotilla_scheduled` takes a sixth, and its leader needs about 50 bytes of memory per record.',
+    doc: 'The maximum number of pending scheduled records in the cluster. Topics with few records share a reserve of another tenth. The leader of a partition of `__flotilla_scheduled` needs about 50 bytes of memory per record.',
   },
   'scheduled.topic.bytes.max': {
     schema: unlimited,

@@ -22,7 +22,7 @@ test('the record keys in the internal topic that stores scheduled records keep t
 
 test('a pending scheduled record is encoded to the expected bytes and decoded back', () => {
   const bytes = bytesOf('08e807 1002 1a0174 2203722f30 2a0f 0a0161 1002 1a00 220107 2a030a0168');
-  const fields = { dueMs: 1000, topic: 't', token: 'r/0' };
+  const fields = { dueMs: 1000, topic: 't', token: 'r/0', version: 0 };
   const headers = [{ key: 'h', value: null }];
   const message = { id: 'a', partition: 2, key: bytesOf(''), value: bytesOf('07'), headers };
   expect(new Uint8Array(encodeStored(fields, message))).toEqual(bytes);

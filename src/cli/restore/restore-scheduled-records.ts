@@ -24,9 +24,8 @@ import type { ArchivedTopic, RestoredTopic, RestoreJob } from './restore-context
 interface Pending {
   readonly topic: RestoredTopic;
   readonly stored: Stored;
-  /** The record's key in the internal topic, and the time at which it was written there. */
+  /** The record's key in the internal topic. */
   readonly name: string;
-  readonly timestampMs: number;
 }
 
 const REQUESTS_AT_ONCE = 32;
@@ -81,7 +80,7 @@ async function restoreScheduled(
   const byId = new Map<string, RestoredTopic>(topics.map((one) => [one.archived.topicId, one]));
   const { archived, heads, headDamage, atMs } = store;
   // If the key of an id has changed, two partitions can have a record for it. The later one wins.
-  const writtenAtMs = new Map<string, number>();
+  const versions = new Map<string, number>();
   for (const [partition, head] of heads.entries()) {
     const stored = job.source.partition({ topicId: archived.topicId, partition });
     let pending: readonly Pending[] = [];
@@ -96,11 +95,11 @@ async function restoreScheduled(
       );
     });
     if (!isRead) return undefined;
-    const latest = pending.filter((one) => one.timestampMs >= (writtenAtMs.get(one.name) ?? 0));
-    for (const { name, timestampMs } of latest) writtenAtMs.set(name, timestampMs);
+    const latest = pending.filter((one) => one.stored.version >= (versions.get(one.name) ?? 0));
+    for (const one of latest) versions.set(one.name, one.stored.version);
     await mapConcurrently(byDueTime(latest), REQUESTS_AT_ONCE, (group) => schedule(job, group));
   }
-  return writtenAtMs.size;
+  return versions.size;
 }
 
 /**
@@ -149,7 +148,7 @@ async function pendingIn(
             pending.delete(name);
             // Copy the value, so that the buffer of the whole archive object can be garbage
             // collected.
-            pending.set(name, { topic, stored: decodeStored(value.slice()), name, timestampMs });
+            pending.set(name, { topic, stored: decodeStored(value.slice()), name });
           } else if (claimed !== undefined && before !== undefined) claimed.set(name, before);
           else pending.delete(name);
         } else if (value !== null) {

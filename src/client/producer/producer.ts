@@ -46,13 +46,14 @@ export function createProducer(
     schedule: async (record) => {
       checker.check(SCHEDULE, record);
       const call = scheduleCall(record, () => producer.newId());
-      const ids = call.messages.map(({ id }) => id);
+      // Scheduling may change the generated ids.
+      const result = () => ({ ids: call.messages.map(({ id }) => id) });
       await producer
         .scheduling((all, sending) => all.schedule(sending, call))
         .catch((error: Error) => {
-          throw Object.assign(copyOfError(error), { ids });
+          throw Object.assign(copyOfError(error), result());
         });
-      return { ids };
+      return result();
     },
     cancelScheduled: async (request) => {
       checker.check(CANCEL_SCHEDULED, request);

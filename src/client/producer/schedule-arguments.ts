@@ -13,9 +13,9 @@ export interface ScheduleCall {
   readonly topic: string;
   readonly time: { readonly atMs: number } | { readonly delayMs: number };
   readonly messages: readonly {
-    readonly id: string;
-    /** For the partitioner. */
-    readonly message: Message;
+    id: string;
+    /** For the partitioner. It has the id only if the caller gave one. */
+    readonly message: Message & { readonly id?: string };
     readonly record: Required<Pick<NewRecord, 'key' | 'value' | 'headers'>>;
   }[];
 }

@@ -5,6 +5,7 @@
 import { listenForAbort } from '../../base/abort-signal-listeners.ts';
 import { guarded } from '../../protocol/client-frame.ts';
 import { flotilla } from '../../protocol/generated/cluster.js';
+import { idForKey } from '../../record/schedule-placement.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { wholeNumber } from '../parse-numbers.ts';
 import { retryIfThrottled } from '../quota-retry.ts';
@@ -38,6 +39,7 @@ export async function schedule(sending: Sending, call: ScheduleCall): Promise<vo
   const { cluster, sender, hasDefaultPartitioner, newId } = sending;
   const { topic, time, messages } = call;
   if (messages.length === 0) return;
+  for (const one of messages) if (one.message.id == null) one.id = idForKey(one.id, one.record.key);
   const partitionMetadata = await partitionsOf(sending, call);
   const requests: flotilla.cluster.v1.ScheduledMessage.$Properties[][] = [];
   let bytes = Infinity;
@@ -56,7 +58,9 @@ export async function schedule(sending: Sending, call: ScheduleCall): Promise<vo
       bytes = size;
     }
     const followsKey = hasDefaultPartitioner && record.key !== null && message.partition == null;
-    requests.at(-1)!.push({ id, partition, ...record, headers: [...record.headers], followsKey });
+    const headers = [...record.headers];
+    const hasNewId = message.id == null;
+    requests.at(-1)!.push({ id, partition, ...record, headers, followsKey, hasNewId });
   }
   try {
     for (const part of requests) {

@@ -3,6 +3,7 @@
  * `__flotilla_scheduled`. It is created when first needed. Its partition count never changes,
  * because group ids and transactional ids are hashed to partitions using that count.
  */
+import { javaHash } from '../../base/java-hash.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { Topic } from '../../metadata/entities.ts';
 import type { PartitionId } from '../../model/topic-partition.ts';
@@ -10,13 +11,7 @@ import type { ClusterContext } from '../context.ts';
 
 /** Chooses the partition as Kafka does: abs(hashCode(key)) % partitions, with Java's hash code of a string. */
 export function partitionForKey(key: string, partitionCount: number): number {
-  let hash = 0;
-  for (let at = 0; at < key.length; at += 1) {
-    hash = (Math.imul(31, hash) + key.charCodeAt(at)) | 0;
-  }
-  // Match Kafka, which treats the hash -2^31 as 0 because its absolute value does not fit in a Java
-  // int.
-  return hash === -0x8000_0000 ? 0 : Math.abs(hash) % partitionCount;
+  return javaHash(key) % partitionCount;
 }
 
 /** The partition of a state topic that holds a group id or a transactional id. */

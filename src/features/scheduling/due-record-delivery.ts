@@ -63,6 +63,7 @@ interface Due {
   readonly entry: Entry;
   readonly dueMs: number;
   readonly topic: string;
+  readonly version: number;
   readonly message: ScheduledMessage;
 }
 
@@ -73,6 +74,8 @@ const CLAIM_BYTES = 512 * 1024;
  * topic would reject it.
  */
 const POSTPONE_MS = 60_000;
+/** How late a record may become because replacements of it keep failing. */
+const HELD_MS_MAX = 15_000;
 const LOGGED_IDS_MAX = 10;
 
 export class DueRecordDelivery {
@@ -179,6 +182,7 @@ export class DueRecordDelivery {
       const { entry, message, dueMs } = one;
       // The record may have been replaced or cancelled during the read.
       if (!this.state.index.isCurrent(entry)) continue;
+      if (this.state.reservations.isHeld(entry) && timestampMs - dueMs < HELD_MS_MAX) break;
       if (partitionOf(message, topic) !== partition) {
         moved.push(one);
         continue;
@@ -244,7 +248,13 @@ export class DueRecordDelivery {
       // Copy the value, so that the rest of the stored batch can be garbage collected.
       const stored = decodeStored(new Uint8Array(record.value));
       const message = messageOf(stored);
-      due.push({ entry, dueMs: stored.dueMs, topic: stored.topic, message });
+      due.push({
+        entry,
+        dueMs: stored.dueMs,
+        topic: stored.topic,
+        version: stored.version,
+        message,
+      });
     }
     return due;
   }

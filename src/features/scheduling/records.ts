@@ -26,6 +26,11 @@ export interface Stored {
    * is not applied twice. Empty in all but the first record of the batch.
    */
   readonly token: string;
+  /**
+   * Of two records with one id, the higher version replaces the lower (reservations.ts). It is 0 if
+   * the record was stored by the hash of its id.
+   */
+  readonly version: number;
   readonly message: Uint8Array;
 }
 
@@ -54,6 +59,7 @@ const decoder = new TextDecoder();
 const [PENDING, CLAIM] = encoder.encode('pc');
 const CANCEL_HEADER = 'cancel';
 const DELAY_HEADER = 'delay';
+const VERSION_BYTES = 9;
 const TOPIC_ID_START = 2;
 const TOPIC_ID_END = 24;
 
@@ -106,13 +112,21 @@ export function partitionOfClaim(key: Uint8Array): number {
 }
 
 export function encodeStored(
-  fields: Pick<Stored, 'dueMs' | 'topic' | 'token'>,
+  fields: Pick<Stored, 'dueMs' | 'topic' | 'token' | 'version'>,
   message: ScheduledMessage,
 ): Uint8Array {
-  const { dueMs, topic, token } = fields;
-  const bytes = WireMessage.encode(messageToWire(message)).finish();
+  const { dueMs, topic, token, version } = fields;
+  const wire = messageToWire(message);
+  wire.hasNewId = null;
+  const bytes = WireMessage.encode(wire).finish();
   const { partition } = message;
-  return StoredSchedule.encode({ dueMs, topic, token, partition, message: bytes }).finish();
+  const stored = { dueMs, topic, token, partition, message: bytes, version: version || null };
+  return StoredSchedule.encode(stored).finish();
+}
+
+/** The size of a pending record for `scheduled.topic.bytes.max`, which leaves out its version. */
+export function countedBytes(key: Uint8Array, value: Uint8Array, version: number): number {
+  return key.length + value.length - (version > 0 ? VERSION_BYTES : 0);
 }
 
 export function decodeStored(value: Uint8Array): Stored {

@@ -1,43 +1,63 @@
 /**
  * Keeps the schedule and cancel requests that one broker routes in their order of arrival, although
- * a request takes several round trips. It holds only the requests that are in flight.
+ * a request with ids takes several round trips. It holds only the requests that are in flight.
  */
-export class RequestOrder {
-  /** By topic id. Resolves once the topic's latest request has had its turn. */
-  private readonly turns = new Map<string, Promise<void>>();
-  /** By topic id and record id. Resolves once the latest request with that id has ended. */
-  private readonly ends = new Map<string, Promise<void>>();
+import { murmur2 } from '../../record/murmur2.ts';
 
-  /**
-   * Starts `work` once the earlier requests with any of these ids have ended. Before it writes,
-   * `work` must await `inTurn`, which resolves once the topic's earlier requests have sent their writes.
-   */
+export interface Turn {
+  /** Resolves once the earlier requests with any of the request's keys have sent their writes. */
+  readonly begun: Promise<unknown>;
+  /** Call this once the request has sent its writes. */
+  readonly pass: () => void;
+}
+
+export class RequestOrder {
+  /** By topic id and the hash of a key. */
+  private readonly turns = new Queues();
+  /** By topic id and record id. */
+  private readonly requests = new Queues();
+
+  /** True if every request so far has sent its writes. */
+  get isIdle(): boolean {
+    return this.turns.isEmpty;
+  }
+
+  /** Starts `work` once the earlier requests with any of these ids have ended. */
   async run<Result>(
     topicId: string,
-    ids: readonly string[],
-    work: (inTurn: () => Promise<void>) => Promise<Result>,
+    { ids, keys }: { readonly ids: readonly string[]; readonly keys: readonly Uint8Array[] },
+    work: (turn: Turn) => Promise<Result>,
   ): Promise<Result> {
-    const { turns, ends } = this;
-    const keys = ids.map((id) => `${topicId}:${id}`);
-    const earlier = new Set(keys.flatMap((key) => ends.get(key) ?? []));
-    const previous = turns.get(topicId) ?? Promise.resolve();
-    let ready!: () => void;
-    let end!: () => void;
-    const turn = new Promise<void>((resolve) => (ready = resolve)).then(() => previous);
-    const ended = new Promise<void>((resolve) => (end = resolve));
-    turns.set(topicId, turn);
-    void turn.then(() => turns.get(topicId) === turn && turns.delete(topicId));
-    for (const key of keys) ends.set(key, ended);
+    const request = this.requests.enter(ids.map((id) => `${topicId}:${id}`));
+    const turn = this.turns.enter(keys.map((key) => `${topicId}:${murmur2(key)}`));
     try {
-      await Promise.all(earlier);
-      return await work(() => {
-        ready();
-        return turn;
-      });
+      await request.begun;
+      return await work(turn);
     } finally {
-      ready();
-      end();
-      for (const key of keys) if (ends.get(key) === ended) ends.delete(key);
+      turn.pass();
+      request.pass();
     }
+  }
+}
+
+/** One queue for each name. Only its last entry is stored, which waits for the one before it. */
+class Queues {
+  private readonly last = new Map<string, Promise<unknown>>();
+
+  get isEmpty(): boolean {
+    return this.last.size === 0;
+  }
+
+  enter(names: readonly string[]): Turn {
+    const { last } = this;
+    const earlier = new Set(names.map((name) => last.get(name)));
+    const begun = Promise.all([...earlier].filter((one) => one !== undefined));
+    let pass!: () => void;
+    const passed = new Promise<void>((resolve) => (pass = resolve)).then(() => begun);
+    for (const name of names) last.set(name, passed);
+    void passed.then(() => {
+      for (const name of names) if (last.get(name) === passed) last.delete(name);
+    });
+    return { begun, pass };
   }
 }

@@ -14,6 +14,8 @@ export interface ScheduledMessage {
   readonly headers: readonly RecordHeader[];
   /** True if `partition` is that of the default partitioner, and must change if the topic grows. */
   readonly followsKey?: boolean | undefined;
+  /** True if the client has generated the id, so that no record has it yet. */
+  readonly hasNewId?: boolean | undefined;
 }
 
 interface TopicRequest {
@@ -78,28 +80,57 @@ export interface Scheduling {
  * the part of a client's request that one of those partitions handles.
  */
 export type SchedulerCall = { readonly partition: number; readonly topicId: string } & (
-  | { readonly kind: 'schedule'; readonly request: ScheduleRequest }
-  | { readonly kind: 'find'; readonly request: CancelRequest }
+  | {
+      readonly kind: 'schedule';
+      readonly request: ScheduleRequest;
+      /** The version with which the ids were reserved (reservations.ts), or 0 if they were not. */
+      readonly version: number;
+      /** What the request will remove from other partitions. */
+      readonly replaced: Usage;
+    }
+  /** Reserves the ids of a schedule request, and finds those that this partition must give up. */
+  | {
+      readonly kind: 'reserve';
+      /** Has the ids that other partitions will store. */
+      readonly request: CancelRequest;
+      /** The ids that this partition will store. */
+      readonly ownIds: readonly string[];
+      readonly version: number;
+    }
+  /** Removes the records with these ids whose version is lower. */
+  | { readonly kind: 'remove'; readonly records: readonly VersionedId[] }
   | {
       readonly kind: 'cancel';
       readonly request: CancelRequest;
-      /** If set, only records that were stored below this offset are cancelled. */
-      readonly beforeOffset?: number | undefined;
+      /** Leaves the records that have a version. */
+      readonly onlyUnversioned: boolean;
     }
   | { readonly kind: 'list'; readonly request: ListRequest }
+  | { readonly kind: 'usage' }
 );
 
-/** The records in one partition of the internal topic that a schedule request will replace. */
-export interface Found {
-  readonly ids: readonly string[];
-  /** The records were stored below this offset. */
-  readonly beforeOffset: number;
-  /** True if an attempt of the request was stored here before records were stored by key. */
-  readonly isStoredById: boolean;
+export interface VersionedId {
+  readonly id: string;
+  readonly version: number;
 }
 
+/** The number of pending records, and the size of those of the request's topic. */
+export interface Usage {
+  readonly records: number;
+  readonly bytes: number;
+}
+
+export const NO_USAGE: Usage = { records: 0, bytes: 0 };
+
 export interface SchedulerResponse {
-  readonly found?: Found | undefined;
+  /** Set if the attempt was refused. The next one needs a higher version than this. */
+  readonly conflict?: number | undefined;
+  readonly found?: readonly { readonly id: string; readonly bytes: number }[];
+  /** True if an attempt of the request was stored here before records were stored by key. */
+  readonly isStoredById?: boolean;
+  /** The version of each message. An earlier attempt may have stored it. */
+  readonly versions?: readonly number[];
+  readonly usage?: Usage | undefined;
   readonly cancelled?: readonly string[] | undefined;
   readonly list?: PendingList | undefined;
 }

@@ -18,7 +18,8 @@ type WireListRequest = flotilla.cluster.v1.ListScheduled.$Properties;
 type WireList = flotilla.cluster.v1.PendingRecords.$Properties;
 
 export function messageToWire(message: ScheduledMessage): WireMessage {
-  return { ...message, headers: [...message.headers], followsKey: message.followsKey ?? null };
+  const { headers, followsKey = null, hasNewId = null } = message;
+  return { ...message, headers: [...headers], followsKey, hasNewId };
 }
 
 export function messageFromWire(wire: WireMessage): ScheduledMessage {
@@ -32,6 +33,7 @@ export function messageFromWire(wire: WireMessage): ScheduledMessage {
       value: value ?? null,
     })),
     ...(wire.followsKey && { followsKey: true }),
+    ...(wire.hasNewId && { hasNewId: true }),
   };
 }
 

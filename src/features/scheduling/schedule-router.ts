@@ -14,26 +14,31 @@ import {
 import { rejectWriteToStreams } from '../../metadata/durable-stream-topics.ts';
 import { topicConfigOf } from '../../metadata/topic-configs.ts';
 import type { Clock } from '../../platform/clock.ts';
-import { partitionForKey, type StateTopic } from '../../cluster/coordinator/state-topic.ts';
+import type { Random } from '../../platform/random.ts';
+import { sleep } from '../../platform/timers.ts';
+import type { StateTopic } from '../../cluster/coordinator/state-topic.ts';
 import { rejectWriteToInternalTopic, unknownTopic } from '../../cluster/topic-errors.ts';
-import type {
-  CancelRequest,
-  ListRequest,
-  PendingList,
-  ScheduledMessage,
-  SchedulerCall,
-  ScheduleRequest,
-  SchedulerResponse,
-  Scheduling,
+import {
+  NO_USAGE,
+  type CancelRequest,
+  type ListRequest,
+  type PendingList,
+  type ScheduledMessage,
+  type SchedulerCall,
+  type ScheduleRequest,
+  type SchedulerResponse,
+  type Scheduling,
 } from './requests.ts';
 import { checkIds, checkListLimit, checkSchedule } from './validate-schedule-requests.ts';
 import { BrokerError } from '../../model/errors.ts';
-import { murmur2 } from '../../record/murmur2.ts';
-import { RequestOrder } from './request-order.ts';
+import { looksGenerated, schedulerOf, schedulerOfId } from '../../record/schedule-placement.ts';
+import { RequestOrder, type Turn } from './request-order.ts';
+import { versionAfter } from './reservations.ts';
 
 export interface ScheduleRouterModules {
   readonly config: BrokerConfig;
   readonly clock: Clock;
+  readonly random: Random;
   readonly image: () => MetadataImage;
   readonly metadataCaughtUp: () => Promise<void>;
   readonly store: StateTopic;
@@ -44,9 +49,15 @@ export interface ScheduleRouterModules {
   readonly send: (store: Topic, call: SchedulerCall) => Promise<SchedulerResponse>;
 }
 
+/** How long a request with ids starts new attempts, which is enough for an election. */
+const ATTEMPTS_MS_MAX = 8000;
+const PAUSE_MS_MAX = 250;
+
 export class ScheduleRouter implements Scheduling {
   private readonly modules: ScheduleRouterModules;
   private readonly order = new RequestOrder();
+  /** The highest version that this broker has used or met. */
+  private version = 0;
 
   constructor(modules: ScheduleRouterModules) {
     this.modules = modules;
@@ -63,81 +74,130 @@ export class ScheduleRouter implements Scheduling {
     if (request.messages.length === 0) return;
     const store = await this.modules.store.ensure();
     if (image().level < SCHEDULE_BY_KEY_LEVEL) return this.scheduleById(store, topicId, request);
+    const isNew = ({ id, key, hasNewId }: ScheduledMessage): boolean =>
+      hasNewId === true && schedulerOfId(id) === schedulerOf(id, key);
+    if (request.messages.every(isNew)) {
+      if (this.order.isIdle) return this.scheduleById(store, topicId, request);
+      return this.order.run(topicId, { ids: [], keys: keysOf(request) }, async (turn) => {
+        await turn.begun;
+        return this.scheduleById(store, topicId, request, turn);
+      });
+    }
     // The last message with an id replaces the earlier ones.
     const latest = new Map(request.messages.map((message) => [message.id, message]));
-    const messages = request.messages.filter((message) => latest.get(message.id) === message);
-    await this.order.run(topicId, [...latest.keys()], (inTurn) =>
-      this.scheduleByKey(store, topicId, { ...request, messages }, inTurn),
-    );
-  }
-
-  /** Until the upgrade is finalized, older brokers look for an id only in the partition of its hash. */
-  private async scheduleById(
-    store: Topic,
-    topicId: string,
-    request: ScheduleRequest,
-  ): Promise<void> {
-    await allSettled(
-      divide(request.messages, ({ id }) => partitionOfId(store, id)).map(([partition, messages]) =>
-        this.modules.send(store, {
-          kind: 'schedule',
-          partition,
-          topicId,
-          request: { ...request, messages },
-        }),
-      ),
+    const messages = request.messages
+      .filter((message) => latest.get(message.id) === message)
+      .map((message) => (message.hasNewId ? { ...message, hasNewId: isNew(message) } : message));
+    await this.order.run(topicId, { ids: [...latest.keys()], keys: keysOf(request) }, (turn) =>
+      this.scheduleByKey(store, topicId, { ...request, messages }, turn),
     );
   }
 
   /**
-   * Finds the records that have the request's ids, stores the new ones, and only then cancels those
-   * in other partitions. A request that is rejected or interrupted therefore loses no record.
+   * Stores each record in the partition of its id's hash. That is also its key's partition if the
+   * producer has generated the id. Brokers below level 13 look for an id nowhere else.
    */
-  private async scheduleByKey(
+  private async scheduleById(
     store: Topic,
     topicId: string,
     request: ScheduleRequest,
-    inTurn: () => Promise<void>,
+    turn?: Turn,
   ): Promise<void> {
-    const { send } = this.modules;
-    const { topic, requestId, allowedKeys } = request;
-    const find = { topic, requestId, allowedKeys, ids: request.messages.map(({ id }) => id) };
-    const responses = await allSettled(
-      store.partitions.map((_, partition) =>
-        send(store, { kind: 'find', partition, topicId, request: find }),
-      ),
+    const call = { kind: 'schedule', topicId, version: 0, replaced: NO_USAGE } as const;
+    const parts = divide(request.messages, ({ id }) => schedulerOfId(id)).map(
+      ([partition, messages]) =>
+        this.modules.send(store, { ...call, partition, request: { ...request, messages } }),
     );
-    const found = responses.map((response) => response.found!);
-    await inTurn();
-    // Only the partitions of the first attempt can recognize a retry.
-    if (found.some(({ isStoredById }) => isStoredById))
-      return this.scheduleById(store, topicId, request);
-    // The suffix tells these batches from those of an attempt that was stored by id.
-    const byKey = { ...request, requestId: requestId === '' ? '' : `${requestId}/k` };
-    const parts = divide(request.messages, (message) => partitionOfMessage(store, message));
-    await allSettled(
-      parts.map(async ([partition, messages]) => {
-        await send(store, {
-          kind: 'schedule',
-          partition,
-          topicId,
-          request: { ...byKey, messages },
+    turn?.pass();
+    await allSettled(parts);
+  }
+
+  /** Repeats the attempt after a conflict with another request, and while a leader is missing. */
+  private async scheduleByKey(
+    store: Topic,
+    topicId: string,
+    given: ScheduleRequest,
+    turn: Turn,
+  ): Promise<void> {
+    const { clock, random } = this.modules;
+    const request = { ...given, requestId: given.requestId || random.bytes(8).join('.') };
+    const deadlineMs = clock.monotonic() + ATTEMPTS_MS_MAX;
+    for (let pauseMsMax = 1; ; pauseMsMax = Math.min(4 * pauseMsMax, PAUSE_MS_MAX)) {
+      try {
+        return await this.attempt(store, topicId, request, turn);
+      } catch (error) {
+        const isRetriable = error instanceof BrokerError && error.retriable;
+        if (!isRetriable || clock.monotonic() >= deadlineMs) throw error;
+      }
+      await sleep(clock, random.integer(0, pauseMsMax));
+    }
+  }
+
+  /**
+   * Reserves the ids in all partitions, stores the records, and only then removes the older ones
+   * from other partitions. A request that is rejected or interrupted therefore loses no record.
+   */
+  private async attempt(
+    store: Topic,
+    topicId: string,
+    request: ScheduleRequest,
+    turn: Turn,
+  ): Promise<void> {
+    const { topic, requestId, allowedKeys } = request;
+    const version = (this.version = versionAfter(this.version, this.modules.clock));
+    const parts = divide(request.messages, ({ id, key }) => schedulerOf(id, key));
+    const givenIds = (isWanted: (partition: number) => boolean): string[] =>
+      parts.flatMap(([partition, messages]) =>
+        isWanted(partition) ? messages.filter((one) => !one.hasNewId).map(({ id }) => id) : [],
+      );
+    const reserved = await allSettled(
+      store.partitions.map((_, partition) => {
+        const ids = givenIds((other) => other !== partition);
+        const ownIds = givenIds((other) => other === partition);
+        const call = { kind: 'reserve', partition, topicId, version, ownIds } as const;
+        return this.sendVersioned(store, {
+          ...call,
+          request: { topic, requestId, allowedKeys, ids },
         });
-        const stored = new Set(messages.map(({ id }) => id));
-        await allSettled(
-          found.map(async ({ ids, beforeOffset }, other) => {
-            const replaced = { ...find, requestId: '', ids: ids.filter((id) => stored.has(id)) };
-            if (other === partition || replaced.ids.length === 0) return;
-            await send(store, {
-              kind: 'cancel',
-              partition: other,
-              topicId,
-              request: replaced,
-              beforeOffset,
-            });
-          }),
-        );
       }),
+    );
+    await turn.begun;
+    // Only the partitions of the first attempt can recognize a retry.
+    if (reserved.some(({ isStoredById }) => isStoredById))
+      return this.scheduleById(store, topicId, request, turn);
+    const found = reserved.flatMap((response, partition) =>
+      (response.found ?? []).map((one) => ({ ...one, partition })),
+    );
+    const stored = parts.map(async ([partition, messages]) => {
+      const positions = new Map(found.length > 0 ? messages.map(({ id }, at) => [id, at]) : []);
+      const old = found.filter(({ id }) => positions.has(id));
+      const { versions = [] } = await this.sendVersioned(store, {
+        kind: 'schedule',
+        partition,
+        topicId,
+        // The suffix tells these batches from those of an attempt that was stored by id.
+        request: { ...request, requestId: `${requestId}/k`, messages },
+        version,
+        replaced: { records: old.length, bytes: old.reduce((sum, { bytes }) => sum + bytes, 0) },
+      });
+      await allSettled(
+        divide(old, (one) => one.partition).map(([other, some]) => {
+          const records = some.map(({ id }) => ({ id, version: versions[positions.get(id)!]! }));
+          return this.modules.send(store, { kind: 'remove', partition: other, topicId, records });
+        }),
+      );
+    });
+    turn.pass();
+    await allSettled(stored);
+  }
+
+  private async sendVersioned(store: Topic, call: SchedulerCall): Promise<SchedulerResponse> {
+    const response = await this.modules.send(store, call);
+    if (response.conflict === undefined) return response;
+    this.version = Math.max(this.version, response.conflict);
+    throw new BrokerError(
+      'REQUEST_TIMED_OUT',
+      'Other requests keep scheduling these ids; try again later.',
     );
   }
 
@@ -147,20 +207,34 @@ export class ScheduleRouter implements Scheduling {
     const store = this.findStore();
     if (store === undefined) return [];
     const { image, send } = this.modules;
-    const parts =
-      image().level < SCHEDULE_BY_KEY_LEVEL
-        ? divide(request.ids, (id) => partitionOfId(store, id))
-        : store.partitions.map((_, partition) => [partition, request.ids] as const);
-    const responses = await this.order.run(topicId, request.ids, async (inTurn) => {
-      await inTurn();
-      return allSettled(
-        parts.map(([partition, ids]) =>
-          send(store, { kind: 'cancel', partition, topicId, request: { ...request, ids } }),
+    const ids = [...new Set(request.ids)];
+    const cancelled = new Set<string>();
+    const cancelIn = async (parts: Parts<string>, requestId: string, onlyUnversioned = false) => {
+      const call = { kind: 'cancel', topicId, onlyUnversioned } as const;
+      const responses = await allSettled(
+        parts.map(([partition, some]) =>
+          send(store, { ...call, partition, request: { ...request, requestId, ids: some } }),
         ),
       );
+      for (const id of responses.flatMap((response) => response.cancelled ?? [])) cancelled.add(id);
+    };
+    await this.order.run(topicId, { ids, keys: [] }, async () => {
+      let { requestId } = request;
+      const byId = divide(ids, schedulerOfId);
+      if (image().level < SCHEDULE_BY_KEY_LEVEL) return cancelIn(byId, requestId);
+      // A record with a generated id is the only one with that id, as long as it has no version.
+      if (ids.every(looksGenerated)) {
+        await cancelIn(byId, requestId, true);
+        requestId &&= `${requestId}/k`;
+      }
+      const left = ids.filter((id) => !cancelled.has(id));
+      if (left.length === 0) return;
+      await cancelIn(
+        store.partitions.map((_, partition) => [partition, left]),
+        requestId,
+      );
     });
-    const cancelled = new Set(responses.flatMap((response) => response.cancelled ?? []));
-    return [...new Set(request.ids)].filter((id) => cancelled.has(id));
+    return ids.filter((id) => cancelled.has(id));
   }
 
   async list(request: ListRequest): Promise<PendingList> {
@@ -207,20 +281,13 @@ export class ScheduleRouter implements Scheduling {
   }
 }
 
-function partitionOfId(store: Topic, id: string): number {
-  return partitionForKey(id, store.partitions.length);
+function keysOf({ messages }: ScheduleRequest): Uint8Array[] {
+  return messages.map(({ key }) => key).filter((key) => key !== null);
 }
 
-function partitionOfMessage(store: Topic, { id, key }: ScheduledMessage): number {
-  if (key === null) return partitionOfId(store, id);
-  // Use other bits than the default partitioner, so that every scheduler serves every partition.
-  return (murmur2(key) >>> 16) % store.partitions.length;
-}
+type Parts<Item> = [partition: number, items: Item[]][];
 
-function divide<Item>(
-  items: readonly Item[],
-  partitionOf: (item: Item) => number,
-): [partition: number, items: Item[]][] {
+function divide<Item>(items: readonly Item[], partitionOf: (item: Item) => number): Parts<Item> {
   const parts = new Map<number, Item[]>();
   for (const item of items) {
     const partition = partitionOf(item);

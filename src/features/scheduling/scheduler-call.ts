@@ -3,6 +3,7 @@
  * so a client's request is split by partition of that topic, and each part is sent to that
  * partition's leader.
  */
+import { unreachable } from '../../base/invariant.ts';
 import { flotilla } from '../../protocol/generated/cluster.js';
 import { guarded } from '../../protocol/client-frame.ts';
 import {
@@ -15,7 +16,7 @@ import {
   scheduleFromWire,
   scheduleToWire,
 } from './schedule-request-codec.ts';
-import type { SchedulerCall, SchedulerResponse, SchedulerHost } from './requests.ts';
+import type { SchedulerCall, SchedulerResponse, SchedulerHost, Usage } from './requests.ts';
 import { COMMIT_MS_MAX } from './scheduler-log.ts';
 import type { BrokerQuery } from '../../cluster/broker-query.ts';
 
@@ -34,29 +35,36 @@ export const schedulerCall: BrokerQuery<SchedulerCall, SchedulerResponse, CallCo
     fromWire: ({ scheduler }) => (scheduler == null ? undefined : decodeCall(scheduler)),
   },
   own: {
-    toWire: ({ cancelled = [], list, found }) => ({
+    toWire: ({
+      cancelled = [],
+      list,
+      conflict,
+      found = [],
+      isStoredById,
+      versions = [],
+      usage,
+    }) => ({
       scheduler: WireResponse.encode({
         cancelled: [...cancelled],
         list: list === undefined ? null : listToWire(list),
-        found: found === undefined ? null : { ...found, ids: [...found.ids] },
+        conflict: conflict ?? null,
+        found: [...found],
+        isStoredById: isStoredById || null,
+        versions: [...versions],
+        usage: usage ?? null,
       }).finish(),
     }),
     fromWire: ({ scheduler }) => {
       if (scheduler == null) return undefined;
-      const { cancelled, list, found } = guarded('a response', () =>
-        WireResponse.decode(scheduler),
-      );
+      const wire = guarded('a response', () => WireResponse.decode(scheduler));
       return {
-        cancelled,
-        list: list == null ? undefined : listFromWire(list),
-        found:
-          found == null
-            ? undefined
-            : {
-                ids: found.ids ?? [],
-                beforeOffset: found.beforeOffset ?? 0,
-                isStoredById: found.isStoredById ?? false,
-              },
+        cancelled: wire.cancelled,
+        list: wire.list == null ? undefined : listFromWire(wire.list),
+        conflict: wire.conflict ?? undefined,
+        found: wire.found.map(({ id, bytes }) => ({ id: id ?? '', bytes: bytes ?? 0 })),
+        isStoredById: wire.isStoredById,
+        versions: wire.versions,
+        usage: usageFromWire(wire.usage),
       };
     },
   },
@@ -64,45 +72,68 @@ export const schedulerCall: BrokerQuery<SchedulerCall, SchedulerResponse, CallCo
 };
 
 function encodeCall(call: SchedulerCall): Uint8Array {
-  const { allowedKeys } = call.request;
+  const { allowedKeys } = 'request' in call ? call.request : { allowedKeys: undefined };
   return WireCall.encode({
     partition: call.partition,
     topicId: call.topicId,
     allowsAllKeys: allowedKeys === undefined,
     keyPrefixes: [...(allowedKeys?.prefixes ?? [])],
     exactKeys: [...(allowedKeys?.exact ?? [])],
-    schedule: call.kind === 'schedule' ? scheduleToWire(call.request) : null,
-    cancel: call.kind === 'cancel' ? cancelToWire(call.request) : null,
-    beforeOffset: call.kind === 'cancel' ? (call.beforeOffset ?? null) : null,
-    find: call.kind === 'find' ? cancelToWire(call.request) : null,
-    list: call.kind === 'list' ? listRequestToWire(call.request) : null,
+    ...fieldsOf(call),
   }).finish();
+}
+
+function fieldsOf(call: SchedulerCall): flotilla.cluster.v1.SchedulerCall.$Properties {
+  switch (call.kind) {
+    case 'schedule': {
+      const { request, version, replaced } = call;
+      return { schedule: scheduleToWire(request), version, replaced };
+    }
+    case 'reserve': {
+      const { request, version, ownIds } = call;
+      return { reserve: cancelToWire(request), version, ownIds: [...ownIds] };
+    }
+    case 'remove':
+      return { remove: [...call.records] };
+    case 'cancel':
+      return { cancel: cancelToWire(call.request), onlyUnversioned: call.onlyUnversioned };
+    case 'list':
+      return { list: listRequestToWire(call.request) };
+    case 'usage':
+      return { usage: true };
+    default:
+      return unreachable(call);
+  }
 }
 
 function decodeCall(bytes: Uint8Array): SchedulerCall | undefined {
   const wire = guarded('a request', () => WireCall.decode(bytes));
-  const { partition, topicId, schedule, cancel, find, list } = wire;
+  const { partition, topicId, schedule, reserve, remove, cancel, list, version } = wire;
+  const place = { partition, topicId };
   const allowedKeys = wire.allowsAllKeys
     ? undefined
     : { prefixes: wire.keyPrefixes, exact: wire.exactKeys };
   if (schedule != null) {
     const request = { ...scheduleFromWire(schedule), allowedKeys };
-    return { kind: 'schedule', partition, topicId, request };
+    return { kind: 'schedule', ...place, request, version, replaced: usageFromWire(wire.replaced) };
+  }
+  if (reserve != null) {
+    const request = { ...cancelFromWire(reserve), allowedKeys };
+    return { kind: 'reserve', ...place, request, version, ownIds: wire.ownIds };
+  }
+  if (remove.length > 0) {
+    const records = remove.map((one) => ({ id: one.id ?? '', version: one.version ?? 0 }));
+    return { kind: 'remove', ...place, records };
   }
   if (cancel != null) {
     const request = { ...cancelFromWire(cancel), allowedKeys };
-    return {
-      kind: 'cancel',
-      partition,
-      topicId,
-      request,
-      beforeOffset: wire.beforeOffset ?? undefined,
-    };
+    return { kind: 'cancel', ...place, request, onlyUnversioned: wire.onlyUnversioned };
   }
-  if (find != null) {
-    return { kind: 'find', partition, topicId, request: { ...cancelFromWire(find), allowedKeys } };
-  }
+  if (wire.usage) return { kind: 'usage', ...place };
   if (list == null) return undefined;
-  const request = { ...listRequestFromWire(list), allowedKeys };
-  return { kind: 'list', partition, topicId, request };
+  return { kind: 'list', ...place, request: { ...listRequestFromWire(list), allowedKeys } };
+}
+
+function usageFromWire(wire?: flotilla.cluster.v1.SchedulerUsage.$Properties | null): Usage {
+  return { records: wire?.records ?? 0, bytes: wire?.bytes ?? 0 };
 }

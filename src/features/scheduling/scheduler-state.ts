@@ -5,9 +5,11 @@
 import type { KeyedHash } from '../../base/sip-hash.ts';
 import type { Clock } from '../../platform/clock.ts';
 import { DueHeap, DueIndex, type Entry } from './pending-record-index.ts';
+import { Reservations } from './reservations.ts';
 import type { Change, SchedulerLog } from './scheduler-log.ts';
 import {
   cancelRequestIn,
+  countedBytes,
   decodeStored,
   idOfPending,
   isClaimKey,
@@ -45,8 +47,6 @@ export interface Target {
 const TOKENS_KEPT = 25_000;
 /** The number of cancelled ids that are remembered for the responses to retries. */
 const CANCELLED_IDS_KEPT = 10_000;
-/** The size of each of the two maps in which `firstSeenAt` remembers requests. */
-const FIRST_SEEN_KEPT = 5000;
 /** Limits `lateDelays` to a few megabytes. Further records keep their late due times. */
 const LATE_DELAYS_MAX = 50_000;
 
@@ -58,27 +58,30 @@ interface LateDelay extends Entry {
 
 export class SchedulerState {
   readonly index: DueIndex;
+  readonly reservations: Reservations;
   /** The records whose due time may be too late, by slot. See late-delays.ts. */
   readonly lateDelays = new Map<number, LateDelay>();
   private readonly log: SchedulerLog;
   private readonly clock: Clock;
   private readonly topics = new Map<string, Map<number, Target>>();
-  private tokens = new Set<string>();
-  private olderTokens = new Set<string>();
+  /** The version that was stored with each token. */
+  private tokens = new Map<string, number>();
+  private olderTokens = new Map<string, number>();
+  private versionMax = 0;
   /** The ids that recent cancel requests have removed, by request id, the oldest request first. */
   private readonly cancellations = new Map<string, string[]>();
   private cancelledCount = 0;
-  private firstSeen = new Map<string, number>();
-  private olderFirstSeen = new Map<string, number>();
 
   constructor(log: SchedulerLog, hasher: KeyedHash, clock: Clock) {
     this.clock = clock;
     this.log = log;
     this.index = new DueIndex(hasher);
+    this.reservations = new Reservations(clock);
   }
 
-  load(): Promise<void> {
-    return this.log.replay((record) => this.apply(record as Change, record.offset));
+  async load(): Promise<void> {
+    await this.log.replay((record) => this.apply(record as Change, record.offset));
+    this.reservations.raiseFloor(this.versionMax);
   }
 
   /** Appends one batch and applies it. If it throws, nothing has changed. */
@@ -114,32 +117,17 @@ export class SchedulerState {
   }
 
   hasToken(token: string): boolean {
-    return this.tokens.has(token) || this.olderTokens.has(token);
+    return this.versionOfToken(token) !== undefined;
   }
 
-  addToken(token: string): void {
+  versionOfToken(token: string): number | undefined {
+    return this.tokens.get(token) ?? this.olderTokens.get(token);
+  }
+
+  addToken(token: string, version = 0): void {
     if (token === '') return;
-    if (this.tokens.size >= TOKENS_KEPT) [this.olderTokens, this.tokens] = [this.tokens, new Set()];
-    this.tokens.add(token);
-  }
-
-  /**
-   * Returns the log end offset at the time when this leader first saw the request. A delayed attempt
-   * must not remove the records from that offset on, which later requests have scheduled.
-   */
-  firstSeenAt(requestId: string): number {
-    const known = this.firstSeen.get(requestId) ?? this.olderFirstSeen.get(requestId);
-    if (known !== undefined) return known;
-    if (this.firstSeen.size >= FIRST_SEEN_KEPT)
-      [this.olderFirstSeen, this.firstSeen] = [this.firstSeen, new Map()];
-    const { logEndOffset } = this.log.replica;
-    if (requestId !== '') this.firstSeen.set(requestId, logEndOffset);
-    return logEndOffset;
-  }
-
-  /** Whether a record with this key is pending, and was stored below `offset`. */
-  hasBefore(key: Uint8Array, offset: number): boolean {
-    return (this.index.find(key)?.offset ?? Infinity) < offset;
+    if (this.tokens.size >= TOKENS_KEPT) [this.olderTokens, this.tokens] = [this.tokens, new Map()];
+    this.tokens.set(token, version);
   }
 
   cancelledBy(requestId: string): readonly string[] {
@@ -182,10 +170,11 @@ export class SchedulerState {
       const requestId = cancelRequestIn(change.headers ?? []);
       if (requestId !== undefined) this.rememberCancelled(requestId, idOfPending(key));
     } else {
-      const { dueMs, partition, token } = decodeStored(value);
+      const { dueMs, partition, token, version } = decodeStored(value);
       const { heap } = this.target(topicIdOf(key), partition);
-      this.index.set(key, heap, dueMs, offset, key.length + value.length);
-      this.addToken(token);
+      this.index.set(key, heap, dueMs, offset, countedBytes(key, value, version));
+      this.addToken(token, version);
+      this.versionMax = Math.max(this.versionMax, version);
       this.trackDelay(change);
     }
   }

@@ -3,7 +3,6 @@
  * of the internal topic that stores them, and lasts for one term.
  */
 import { SipHash, SIP_KEY_BYTES } from '../../base/sip-hash.ts';
-import { isRestoring } from '../../metadata/archive-entries.ts';
 import { rejectWhileClosed } from '../../metadata/deleted-topics.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { AllowedKeys } from '../../model/token-permission-restrictions.ts';
@@ -11,19 +10,19 @@ import type { Uuid } from '../../model/ids.ts';
 import type { Replica } from '../../partition/replica.ts';
 import { Condition } from '../../platform/timers.ts';
 import type { Random } from '../../platform/random.ts';
+import { Capacity, type CapacityModules } from './capacity.ts';
 import { Dispatcher, type DispatcherModules } from './dispatcher.ts';
 import { LateDelays } from './late-delays.ts';
+import type { Entry } from './pending-record-index.ts';
 import type {
-  CancelRequest,
-  Found,
   ListRequest,
   Overdue,
   PendingList,
   PendingRecord,
   ScheduledMessage,
   SchedulerCall,
-  ScheduleRequest,
   SchedulerResponse,
+  Usage,
 } from './requests.ts';
 import { COMMIT_MS_MAX, SchedulerLog } from './scheduler-log.ts';
 import { SchedulerState, type Target } from './scheduler-state.ts';
@@ -34,20 +33,19 @@ import {
   lateDelayHeaders,
   messageOf,
   pendingKey,
+  type Stored,
 } from './records.ts';
 import { COUNT_MAX, messageBytesMax } from './validate-schedule-requests.ts';
 import { keyFilter } from '../../record/key-filter.ts';
-import { STATE_COSTS } from '../../model/state-costs.ts';
-import type { StateLimit } from '../../model/state-limit.ts';
+import { looksGenerated } from '../../record/schedule-placement.ts';
 
-export interface SchedulerModules extends DispatcherModules {
+export interface SchedulerModules extends DispatcherModules, CapacityModules {
   readonly random: Random;
-  readonly stateMemory: StateLimit;
-  /** The number of undelivered records in this partition from which on only the reserve is left. */
-  readonly recordsMax: number;
-  /** The maximum size of one topic's undelivered records in this partition. */
-  readonly topicBytesMax: number;
+  /** The total usage of all partitions but this one. Never rejects. */
+  readonly usageElsewhere: (partition: number, topicId: string) => Promise<Usage>;
 }
+
+type Call<Kind extends SchedulerCall['kind']> = Extract<SchedulerCall, { kind: Kind }>;
 
 /**
  * The target size of a batch in the internal topic. Batches are small because reading one record
@@ -60,17 +58,17 @@ const LOAD_RETRY_MS = 1000;
  * correct every record. A wrong time zone adds less.
  */
 const LATE_MS_MAX = 24 * 3_600_000;
-/** The room beyond `recordsMax`, as a part of it, that is kept for topics with few records. */
-const RESERVE = 0.1;
-const KEY_CHECKS_MAX = 5;
-/** A replacement may be larger by a token without counting as growth. */
-const TOKEN_BYTES_MAX = 40;
+const READ_ROUNDS_MAX = 5;
+const NO_KEYS: ReadonlyMap<string, Uint8Array> = new Map();
 const LISTED_KEY_BYTES_MAX = 256;
 
 export class Scheduler {
   readonly log: SchedulerLog;
   private readonly modules: SchedulerModules;
   private readonly loaded: Condition;
+  private readonly capacity: Capacity;
+  /** The calls of `usageElsewhere` that are in flight, by topic id. */
+  private readonly usageReads = new Map<string, Promise<Usage>>();
   private state: SchedulerState;
   /** Delivers the scheduled records when they are due. Undefined until the log is loaded. */
   private dispatcher: Dispatcher | undefined;
@@ -81,6 +79,7 @@ export class Scheduler {
     this.modules = modules;
     this.log = new SchedulerLog(replica, modules.clock);
     this.loaded = new Condition(modules.clock);
+    this.capacity = new Capacity(modules);
     this.state = this.emptyState();
     // Load the log in a microtask, because this constructor is called while the replica is still in
     // the middle of becoming leader.
@@ -134,11 +133,11 @@ export class Scheduler {
       );
     }
     if (call.kind === 'list') return { list: await this.list(call.topicId, call.request) };
-    if (call.kind === 'find') return { found: await this.find(call.topicId, call.request) };
-    if (call.kind === 'cancel')
-      return { cancelled: await this.cancel(call.topicId, call.request, call.beforeOffset) };
-    await this.schedule(call.topicId, call.request);
-    return {};
+    if (call.kind === 'cancel') return { cancelled: await this.cancel(call) };
+    if (call.kind === 'reserve') return this.reserve(call);
+    if (call.kind === 'remove') return this.remove(call);
+    if (call.kind === 'schedule') return this.schedule(call);
+    return { usage: { records: this.pending, bytes: this.state.usageOf(call.topicId).bytes } };
   }
 
   private emptyState(): SchedulerState {
@@ -171,46 +170,96 @@ export class Scheduler {
     this.loaded.notifyAll();
   }
 
-  private async schedule(topicId: string, request: ScheduleRequest): Promise<void> {
-    const { topic, requestId, time, messages, allowedKeys } = request;
-    const { state } = this;
-    const keys = new Map(messages.map(({ id }) => [id, pendingKey(topicId, id)]));
+  private async schedule(call: Call<'schedule'>): Promise<SchedulerResponse> {
+    const { partition, topicId, request } = call;
+    const { time, messages, allowedKeys } = request;
+    const keys = keysOf(
+      topicId,
+      messages.map(({ id }) => id),
+    );
     const dueMs = 'atMs' in time ? time.atMs : (await this.startOfDelay()) + time.delayMs;
+    const isAllowed = filterOf(allowedKeys);
+    const isForeign = (stored: Stored): boolean => !isAllowed(stored);
+    const read = allowedKeys ? keys : NO_KEYS;
+    // Wait for a read that an earlier request has started, so as not to overtake that request.
+    for (let usage = this.usageReads.get(topicId); ; usage = this.readUsage(partition, topicId)) {
+      const elsewhere = usage && (await usage);
+      const response = await this.withStored(read, isForeign, (foreign) =>
+        this.store(call, { keys, dueMs, foreign, elsewhere }),
+      );
+      if (response === undefined) continue;
+      await this.log.committed();
+      return response;
+    }
+  }
+
+  /** Returns undefined, and stores nothing, if it needs `elsewhere`. */
+  private store(
+    { partition: own, topicId, request, version, replaced }: Call<'schedule'>,
+    known: {
+      readonly keys: ReadonlyMap<string, Uint8Array>;
+      readonly dueMs: number;
+      readonly foreign: ReadonlySet<string>;
+      readonly elsewhere: Usage | undefined;
+    },
+  ): SchedulerResponse | undefined {
+    const { topic, requestId, time, messages } = request;
+    const { keys, dueMs, foreign, elsewhere } = known;
+    const { state } = this;
+    this.requireOpen(topicId);
+    const all = inBatches(messages).map((batch, at) => {
+      const token = batchToken(requestId, at);
+      return { batch, token, storedVersion: state.versionOfToken(token) };
+    });
+    // If this request is a retry, skip the batches that an earlier attempt already wrote. Their
+    // records might have been delivered since then, so scheduling them again would create
+    // duplicates.
+    const batches = all.filter(({ storedVersion }) => storedVersion === undefined);
+    for (const { id, hasNewId } of batches.flatMap(({ batch }) => batch)) {
+      if (foreign.has(id)) throw idTaken(id, topic);
+      if (version > 0 && !hasNewId && !state.reservations.isReserved(keys.get(id)!, version))
+        return { conflict: version };
+    }
     const mayBeLate = !('atMs' in time) && this.modules.clusterTime.usesLaterClock;
     const headers = mayBeLate ? lateDelayHeaders(time.delayMs) : [];
-    await this.withForeignIds(keys, allowedKeys, (foreign) => {
-      this.requireOpen(topicId);
-      // If this request is a retry, skip the batches that an earlier attempt already wrote. Their
-      // records might have been delivered since then, so scheduling them again would create
-      // duplicates.
-      const batches = inBatches(messages)
-        .map((batch, at) => ({ batch, token: batchToken(requestId, at) }))
-        .filter(({ token }) => !state.hasToken(token));
-      const ids = new Set(batches.flatMap(({ batch }) => batch.map(({ id }) => id)));
-      const taken = [...ids].find((id) => foreign.has(id));
-      if (taken !== undefined) throw idTaken(taken, topic);
-      const writes = batches.map(({ batch, token }) => ({
-        batch,
-        changes: batch.map((message, at) => ({
-          key: keys.get(message.id)!,
-          value: encodeStored({ dueMs, topic, token: at === 0 ? token : '' }, message),
-          headers,
-        })),
-      }));
-      this.checkCapacity(
-        topicId,
-        topic,
-        writes.flatMap(({ changes }) => changes),
-      );
-      for (const { batch, changes } of writes) {
-        state.write(changes);
-        for (const partition of new Set(batch.map((message) => message.partition))) {
-          this.dispatcher!.wake(state.target(topicId, partition));
-        }
+    const writes = batches.map(({ batch, token }) => ({
+      batch,
+      changes: batch.map((message, at) => ({
+        key: keys.get(message.id)!,
+        value: encodeStored({ dueMs, topic, token: at === 0 ? token : '', version }, message),
+        headers,
+      })),
+    }));
+    const growth = {
+      topicId,
+      topic,
+      version,
+      replaced,
+      changes: writes.flatMap(({ changes }) => changes),
+    };
+    if (!this.capacity.admit(state, growth, elsewhere)) {
+      // Start the read before any later request can be stored.
+      void this.readUsage(own, topicId);
+      return undefined;
+    }
+    for (const { batch, changes } of writes) {
+      state.write(changes);
+      for (const partition of new Set(batch.map((message) => message.partition))) {
+        this.dispatcher!.wake(state.target(topicId, partition));
       }
-      this.lateDelays!.watch();
-    });
-    await this.log.committed();
+    }
+    this.lateDelays!.watch();
+    if (version === 0) return {};
+    return { versions: all.flatMap((one) => one.batch.map(() => one.storedVersion ?? version)) };
+  }
+
+  private readUsage(partition: number, topicId: string): Promise<Usage> {
+    const { usageReads, modules } = this;
+    const usage =
+      usageReads.get(topicId) ??
+      modules.usageElsewhere(partition, topicId).finally(() => usageReads.delete(topicId));
+    usageReads.set(topicId, usage);
+    return usage;
   }
 
   /** A change after the last upload of a topic that is being deleted would be lost. */
@@ -229,87 +278,73 @@ export class Scheduler {
     );
   }
 
-  /**
-   * Any topic may fill `recordsMax`. Beyond that, a topic may have only as many records as remain
-   * free in the reserve, so one topic cannot stop the others. A request that adds nothing is never
-   * rejected.
-   */
-  private checkCapacity(
-    topicId: string,
-    topic: string,
-    changes: readonly { readonly key: Uint8Array; readonly value: Uint8Array }[],
-  ): void {
-    const { index } = this.state;
-    const { recordsMax, topicBytesMax, config, image, stateMemory } = this.modules;
-    const added = { records: 0, bytes: 0 };
-    // Equal ids share one key object, and the last of them wins.
-    for (const [key, value] of new Map(changes.map((one) => [one.key, one.value]))) {
-      const replaced = index.find(key);
-      if (replaced === undefined) added.records += 1;
-      added.bytes += key.length + value.length;
-      if (replaced !== undefined) added.bytes -= index.bytesOf(replaced) + TOKEN_BYTES_MAX;
-    }
-    const bytes = added.records * STATE_COSTS.scheduledRecord;
-    const refusal = bytes > 0 && stateMemory.refusal('scheduled-records', { bytes });
-    if (refusal) throw new BrokerError('POLICY_VIOLATION', refusal);
-    const used = this.state.usageOf(topicId);
-    const total = index.size + added.records;
-    const freeAfter = recordsMax + Math.ceil(recordsMax * RESERVE) - total;
-    // Restored records were accepted before, possibly in another order, so only their total counts.
-    const target = image().topicById(topicId as Uuid);
-    const isRestored = target !== undefined && isRestoring(image(), target);
-    // A topic's first record may take the last free place.
-    const freeMin = isRestored || total <= recordsMax ? 0 : used.records + added.records - 1;
-    const isCountFull = added.records > 0 && freeAfter < freeMin;
-    const isSizeFull = !isRestored && added.bytes > 0 && used.bytes + added.bytes > topicBytesMax;
-    if (!isCountFull && !isSizeFull) return;
-    const setting = isCountFull
-      ? `scheduled.records.max, which is ${config.scheduledRecordsMax}`
-      : `scheduled.topic.bytes.max, which is ${config.scheduledTopicBytesMax}`;
-    throw new BrokerError(
-      'POLICY_VIOLATION',
-      `Topic ${topic} has reached its limit of scheduled records; cancel some, or raise ${setting}.`,
-    );
-  }
-
-  private async find(topicId: string, request: CancelRequest): Promise<Found> {
-    const { state } = this;
-    const { topic, requestId, ids, allowedKeys } = request;
-    const keys = new Map(ids.map((id) => [id, pendingKey(topicId, id)]));
-    // A deposed leader would miss the records that the new leader has accepted.
-    await this.log.replica.confirmLeadership();
-    const found = await this.withForeignIds(keys, allowedKeys, (foreign) => {
-      const beforeOffset = state.firstSeenAt(requestId);
-      const pending = ids.filter((id) => state.hasBefore(keys.get(id)!, beforeOffset));
-      const taken = pending.find((id) => foreign.has(id));
-      if (taken !== undefined) throw idTaken(taken, topic);
-      return { ids: pending, beforeOffset, isStoredById: state.hasToken(batchToken(requestId, 0)) };
+  private async reserve(call: Call<'reserve'>): Promise<SchedulerResponse> {
+    const { state, log } = this;
+    const { index, reservations } = state;
+    const { topicId, ownIds, version } = call;
+    const { topic, requestId, ids, allowedKeys } = call.request;
+    const keys = keysOf(topicId, ids);
+    const reserved = [...keys.values(), ...ownIds.map((id) => pendingKey(topicId, id))];
+    const conflict = reservations.reserve(reserved, version);
+    if (conflict !== undefined) return { conflict };
+    const read = allowedKeys ? keys : new Map([...keys].filter(([id]) => looksGenerated(id)));
+    const isAllowed = filterOf(allowedKeys);
+    const check = (stored: Stored, entry: Entry, id: string): void => {
+      if (!isAllowed(stored)) throw idTaken(id, topic);
+      if (stored.version > 0 || !looksGenerated(id) || !index.isCurrent(entry)) return;
+      // The id may soon be in another partition too. The version makes a cancellation look there.
+      this.requireOpen(topicId);
+      const value = encodeStored({ ...stored, token: '', version: 1 }, messageOf(stored));
+      state.write([{ key: keys.get(id)!, value }]);
+    };
+    const found = await this.withStored(read, check, () => {
+      return [...keys].flatMap(([id, key]) => {
+        const entry = index.find(key);
+        if (entry === undefined) return [];
+        reservations.hold(entry);
+        return { id, bytes: index.bytesOf(entry) };
+      });
     });
-    // A record is still pending if its tombstone is lost in a failover.
-    await this.log.committed();
-    return found;
+    const isStoredById = state.hasToken(batchToken(requestId, 0));
+    // A deposed leader would miss the records that the new leader has accepted, and a record is
+    // still pending if its tombstone is lost in a failover.
+    await Promise.all([log.replica.confirmLeadership(), log.committed()]);
+    return { found, isStoredById };
   }
 
-  private async cancel(
-    topicId: string,
-    request: CancelRequest,
-    beforeOffset = Infinity,
-  ): Promise<readonly string[]> {
+  private async remove({ topicId, records }: Call<'remove'>): Promise<SchedulerResponse> {
+    const versions = new Map(records.map(({ id, version }) => [id, version]));
+    const keys = keysOf(topicId, [...versions.keys()]);
+    await this.log.replica.confirmLeadership();
+    const isOlder = ({ version }: Stored, _: Entry, id: string) => version < versions.get(id)!;
+    await this.withStored(keys, isOlder, (older) => {
+      this.requireOpen(topicId);
+      if (older.size > 0)
+        this.state.write([...older].map((id) => ({ key: keys.get(id)!, value: null })));
+    });
+    await this.log.committed();
+    return {};
+  }
+
+  private async cancel(call: Call<'cancel'>): Promise<readonly string[]> {
     const { state } = this;
-    const { requestId, ids, allowedKeys } = request;
-    const keys = new Map(ids.map((id) => [id, pendingKey(topicId, id)]));
+    const { topicId, onlyUnversioned } = call;
+    const { requestId, ids, allowedKeys } = call.request;
+    const keys = keysOf(topicId, ids);
     // Confirm leadership first, because a deposed leader would miss the records that the new leader
     // has accepted.
     await this.log.replica.confirmLeadership();
-    const cancelled = await this.withForeignIds(keys, allowedKeys, (foreign) => {
+    const read = allowedKeys || onlyUnversioned ? keys : NO_KEYS;
+    const isAllowed = filterOf(allowedKeys);
+    const mustStay = (stored: Stored) =>
+      !isAllowed(stored) || (onlyUnversioned && stored.version > 0);
+    const cancelled = await this.withStored(read, mustStay, (staying) => {
       // Ignore a request that was already handled. Suppose that a cancel request is delayed, its
       // retry succeeds, and the client then schedules a new record with the same id. When the
       // delayed request arrives, it must not cancel the new record.
       if (state.hasToken(requestId)) return state.cancelledBy(requestId);
       this.requireOpen(topicId);
-      const found = [...keys].filter(
-        ([id, key]) => !foreign.has(id) && state.hasBefore(key, beforeOffset),
-      );
+      const found = [...keys].filter(([id, key]) => !staying.has(id) && state.index.find(key));
       const headers = cancelHeaders(requestId);
       if (found.length > 0) state.write(found.map(([, key]) => ({ key, value: null, headers })));
       state.addToken(requestId);
@@ -320,32 +355,29 @@ export class Scheduler {
   }
 
   /**
-   * Finds the requested records that the client is not allowed to modify, and calls `change` with
-   * their ids. The client can modify a scheduled record only if its record key is in `allowedKeys`.
-   *
-   * There is no await between the last check and the call to `change`, so the ids cannot be stale.
+   * Reads the pending records with these ids, and calls `change` with the ids of those that match.
+   * There is no await between the last check and that call, so the ids cannot be stale.
    */
-  private async withForeignIds<Result>(
+  private async withStored<Result>(
     keys: ReadonlyMap<string, Uint8Array>,
-    allowedKeys: AllowedKeys | undefined,
-    change: (foreign: ReadonlySet<string>) => Result,
+    matches: (stored: Stored, entry: Entry, id: string) => boolean | void,
+    change: (matching: ReadonlySet<string>) => Result,
   ): Promise<Result> {
-    const foreign = new Set<string>();
-    if (allowedKeys === undefined) return change(foreign);
-    const isAllowed = keyFilter(allowedKeys);
-    const checkedOffsets = new Set<number>();
-    for (let round = 0; round < KEY_CHECKS_MAX; round += 1) {
-      const unchecked = [...keys].flatMap(([id, key]) => {
-        const offset = this.state.index.find(key)?.offset;
-        if (offset === undefined) foreign.delete(id);
-        return offset === undefined || checkedOffsets.has(offset) ? [] : [{ id, offset }];
+    const matching = new Set<string>();
+    const readOffsets = new Set<number>();
+    for (let round = 0; round < READ_ROUNDS_MAX; round += 1) {
+      const unread = [...keys].flatMap(([id, key]) => {
+        const entry = this.state.index.find(key);
+        if (entry === undefined) matching.delete(id);
+        return entry === undefined || readOffsets.has(entry.offset) ? [] : [{ id, ...entry }];
       });
-      if (unchecked.length === 0) return change(foreign);
-      for await (const [{ id, offset }, record] of this.log.read(unchecked)) {
-        checkedOffsets.add(offset);
-        const isOwn = record?.value == null || isAllowed(messageOf(decodeStored(record.value)).key);
-        if (isOwn) foreign.delete(id);
-        else foreign.add(id);
+      if (unread.length === 0) return change(matching);
+      for await (const [entry, record] of this.log.read(unread)) {
+        const { id, offset } = entry;
+        readOffsets.add(offset);
+        if (record?.value != null && matches(decodeStored(record.value), entry, id))
+          matching.add(id);
+        else matching.delete(id);
       }
     }
     throw new BrokerError(
@@ -376,6 +408,16 @@ export class Scheduler {
     }
     return { total, records };
   }
+}
+
+function keysOf(topicId: string, ids: readonly string[]): ReadonlyMap<string, Uint8Array> {
+  return new Map(ids.map((id) => [id, pendingKey(topicId, id)]));
+}
+
+/** A client can modify a scheduled record only if its record key is in `allowedKeys`. */
+function filterOf(allowedKeys: AllowedKeys | undefined): (stored: Stored) => boolean {
+  const isAllowed = keyFilter(allowedKeys);
+  return (stored) => allowedKeys === undefined || isAllowed(messageOf(stored).key);
 }
 
 function batchToken(requestId: string, batch: number): string {

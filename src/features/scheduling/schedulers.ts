@@ -14,10 +14,17 @@ import {
 } from '../../model/topic-partition.ts';
 import { STATE_COSTS } from '../../model/state-costs.ts';
 import { startAtZero } from '../../platform/metrics.ts';
+import { SCHEDULER_COUNT } from '../../record/schedule-placement.ts';
 import { StateTopic } from '../../cluster/coordinator/state-topic.ts';
 import type { LimitMonitor } from '../../cluster/limit-monitor.ts';
 import { appendOnce } from './append-once.ts';
-import type { Overdue, SchedulerCall, SchedulerHost, SchedulerResponse } from './requests.ts';
+import type {
+  Overdue,
+  SchedulerCall,
+  SchedulerHost,
+  SchedulerResponse,
+  Usage,
+} from './requests.ts';
 import { ScheduleRouter } from './schedule-router.ts';
 import { schedulerCall } from './scheduler-call.ts';
 import { Scheduler, type SchedulerModules } from './scheduler.ts';
@@ -26,7 +33,7 @@ import type { ClusterContext } from '../../cluster/context.ts';
 
 const STORE = {
   name: SCHEDULE_TOPIC,
-  partitionCount: 6,
+  partitionCount: SCHEDULER_COUNT,
   replicationFactor: SCHEDULE_REPLICATION_FACTOR,
   segmentBytes: 16 * 1024 * 1024,
   configs: {
@@ -40,6 +47,10 @@ const STORE = {
   },
 };
 
+/** From this many records on, a broker asks for the other partitions' counts instead of guessing. */
+const COUNTED_RECORDS_MIN = 1000;
+const COUNT_INTERVAL_MS = 5000;
+
 export class Schedulers implements SchedulerHost {
   readonly schedule: SchedulerHost['schedule'] = (request) => this.router.schedule(request);
   readonly cancel: SchedulerHost['cancel'] = (request) => this.router.cancel(request);
@@ -48,11 +59,14 @@ export class Schedulers implements SchedulerHost {
   private readonly shared: SchedulerModules;
   private readonly router: ScheduleRouter;
   private readonly running = new Map<number, Scheduler>();
+  /** The number of records that each partition has last reported. */
+  private readonly counts = new Map<number, number>();
+  private countAtMs = 0;
   private stopListening: (() => void) | undefined;
   private isStopped = false;
 
   constructor(cluster: ClusterContext) {
-    const { config, brokersExpected } = cluster;
+    const { brokersExpected } = cluster;
     this.cluster = cluster;
     const outcomes = cluster.meter.counter(
       'flotilla_scheduled_records_total',
@@ -60,11 +74,9 @@ export class Schedulers implements SchedulerHost {
       ['outcome'],
     );
     startAtZero(outcomes, 'outcome', ['delivered', 'dropped', 'postponed', 'unverified']);
-    const bytesMax = config.scheduledTopicBytesMax;
     this.shared = {
       ...cluster,
-      recordsMax: Math.ceil(config.scheduledRecordsMax / STORE.partitionCount),
-      topicBytesMax: bytesMax < 0 ? Infinity : Math.ceil(bytesMax / STORE.partitionCount),
+      usageElsewhere: (partition, topicId) => this.usageElsewhere(partition, topicId),
       image: () => cluster.metadata.image,
       count: (outcome, records) => outcomes.add(records, { outcome }),
       append: (request) => this.callLeader(request, appendOnce, request),
@@ -134,24 +146,59 @@ export class Schedulers implements SchedulerHost {
     return askBroker(leader, query, requested);
   }
 
-  /** The partitions share the limit equally, so the fullest one decides when it is reached. */
+  /** A partition that does not respond counts as empty, so that an election rejects no record. */
+  private async usageElsewhere(own: number, topicId: string): Promise<Usage> {
+    const store = this.cluster.metadata.image.topic(SCHEDULE_TOPIC)!;
+    const total = { records: 0, bytes: 0 };
+    await Promise.allSettled(
+      store.partitions.map(async (_, partition) => {
+        if (partition === own) return;
+        const place = { topic: store.name, topicId: store.topicId, partition };
+        const call = { kind: 'usage', partition, topicId } as const;
+        const { records, bytes } = (await this.callLeader(place, schedulerCall, call)).usage!;
+        this.counts.set(partition, records);
+        total.records += records;
+        total.bytes += bytes;
+      }),
+    );
+    return total;
+  }
+
   watchLimit(limits: LimitMonitor): void {
-    limits.watch('scheduled-records', this.shared.recordsMax, () =>
-      Math.max(0, ...Array.from(this.running.values(), ({ pending }) => pending)),
+    limits.watch('scheduled-records', this.shared.config.scheduledRecordsMax, () =>
+      this.estimateCounts().reduce((sum, count) => sum + count, 0),
     );
   }
 
-  /**
-   * Only a leader has an index, but a follower needs room for it when it takes over. Ids are spread
-   * evenly, so a partition that another broker leads counts like the average one here.
-   */
+  /** Only a leader has an index, but a follower needs room for it when it takes over. */
   private memoryBytes(): number {
-    if (this.running.size === 0) return 0;
     const { metadata, self } = this.cluster;
     const partitions = metadata.image.topic(SCHEDULE_TOPIC)?.partitions ?? [];
-    const held = partitions.filter((replicas) => replicas.some(({ nodeId }) => nodeId === self));
-    const led = [...this.running.values()].reduce((sum, { pending }) => sum + pending, 0);
-    return Math.ceil((led / this.running.size) * held.length) * STATE_COSTS.scheduledRecord;
+    const held = this.estimateCounts().filter((_, partition) =>
+      partitions[partition]?.some(({ nodeId }) => nodeId === self),
+    );
+    return held.reduce((sum, count) => sum + count, 0) * STATE_COSTS.scheduledRecord;
+  }
+
+  /**
+   * The number of records in each partition. One that another broker leads counts like the average
+   * one here, until it has reported its number. One key may fill a single partition.
+   */
+  private estimateCounts(): number[] {
+    const { running, counts } = this;
+    if (running.size === 0) return [];
+    const led = [...running.values()].reduce((sum, { pending }) => sum + pending, 0);
+    const nowMs = this.cluster.clock.monotonic();
+    if (led < COUNTED_RECORDS_MIN) counts.clear();
+    else if (running.size < SCHEDULER_COUNT && nowMs >= this.countAtMs) {
+      this.countAtMs = nowMs + COUNT_INTERVAL_MS;
+      void this.usageElsewhere(running.keys().next().value!, '');
+    }
+    const average = Math.ceil(led / running.size);
+    return Array.from(
+      { length: SCHEDULER_COUNT },
+      (_, partition) => running.get(partition)?.pending ?? counts.get(partition) ?? average,
+    );
   }
 
   private registerGauges(): void {

@@ -1,9 +1,12 @@
 // Goal: scheduled records of one key arrive by due time, and then in the order in which they were
 // scheduled. An ID still names one record, whichever partition of the internal topic stores it.
 // Method: simulated brokers, with the producer or the admin operations.
-import { describe, expect, test } from 'vitest';
+import { afterEach, describe, expect, test, vi } from 'vitest';
 import type { BrokerApi } from '../../../src/api/broker-api.ts';
 import { cancelScheduled, finalizeUpgrade } from '../../../src/broker/admin-operation-registry.ts';
+import type { SchedulerCall } from '../../../src/features/scheduling/requests.ts';
+import { Scheduler } from '../../../src/features/scheduling/scheduler.ts';
+import { BrokerError } from '../../../src/model/errors.ts';
 import { SCHEDULE_TOPIC } from '../../../src/model/topic-partition.ts';
 import { errorOf } from '../../support/group-member.ts';
 import {
@@ -16,6 +19,7 @@ import {
   TOPIC,
   valuesIn,
   withMails,
+  type ScheduleWorld,
 } from '../../support/schedule-world.ts';
 import { clientIn, openGatewayOf } from '../../support/sim-clients.ts';
 
@@ -30,14 +34,40 @@ const ofOneKey = (ids: readonly string[]) => ids.map((id) => keyed(id));
 const cancel = (broker: BrokerApi, ids: readonly string[]) =>
   broker.ask(cancelScheduled, { topic: TOPIC, requestId: '', ids });
 
+async function producerIn(world: ScheduleWorld) {
+  for (const id of world.cluster.ids) await openGatewayOf(world, id);
+  const producer = clientIn(world).producer();
+  await producer.connect();
+  return producer;
+}
+
+/** Runs `hook` before a scheduler handles a call. */
+function beforeCalls(hook: (call: SchedulerCall) => unknown): void {
+  vi.restoreAllMocks();
+  const handle = Reflect.get(Scheduler.prototype, 'handle');
+  vi.spyOn(Scheduler.prototype, 'handle').mockImplementation(async function (
+    this: Scheduler,
+    call,
+  ) {
+    await hook(call);
+    return handle.call(this, call);
+  });
+}
+
+afterEach(() => void vi.restoreAllMocks());
+
 describe('records of one key arrive in order', () => {
-  test.each(['one call', 'calls that are not awaited'])('from %s', (how) =>
-    withMails({ brokers: 3 }, async (world) => {
-      for (const id of world.cluster.ids) await openGatewayOf(world, id);
-      const producer = clientIn(world).producer();
-      await producer.connect();
+  test.each([
+    ['one call', 13],
+    ['one call, before the upgrade is finalized', 12],
+    ['calls that are not awaited, of which some have IDs', 13],
+  ])('from %s', (how, metadataLevel) =>
+    withMails({ brokers: 3, metadataLevel }, async (world) => {
+      const producer = await producerIn(world);
       const messages = idsOf(60).map((value) => ({ key: 'k', value }));
-      const calls = how === 'one call' ? [messages] : messages.map((one) => [one]);
+      const calls = how.startsWith('one call')
+        ? [messages]
+        : messages.map((one, at) => [{ ...one, ...(at % 3 === 0 && { id: one.value }) }]);
       await Promise.all(
         calls.map((part) => producer.schedule({ topic: TOPIC, delay: '2s', messages: part })),
       );
@@ -96,6 +126,42 @@ test('a backlog of one key is delivered without pauses between its batches', () 
     expect(records.map(({ value }) => textOf(value))).toEqual(ids);
   }));
 
+test('a generated ID is scheduled and cancelled by one scheduler', () =>
+  withMails({ brokers: 3 }, async (world) => {
+    const producer = await producerIn(world);
+    const asked: number[] = [];
+    beforeCalls(({ partition }) => asked.push(partition));
+    const messages = [{ key: 'k', value: 'a' }];
+    const { ids } = await producer.schedule({ topic: TOPIC, delay: '1h', messages });
+    expect(await producer.cancelScheduled({ topic: TOPIC, ids })).toEqual({ cancelled: ids });
+    expect(asked).toEqual([asked[0], asked[0]]);
+  }));
+
+test('a request with IDs waits for the elections after a broker has failed', () =>
+  withMails({ brokers: 3 }, async ({ broker, cluster }) => {
+    await schedule(broker, 60_000, ofOneKey(IDS));
+    cluster.kill(2);
+    await schedule(broker, 60_000, [keyed('a')]);
+    expect(await pendingIds(broker)).toEqual([...IDS, 'a']);
+  }));
+
+test.each([{ 'scheduled.records.max': 60 }, { 'scheduled.topic.bytes.max': 7000 }])(
+  'one key can use all of %o, and leaves room for other topics',
+  (settings) =>
+    withMails({ brokers: 3, settings }, async ({ broker }) => {
+      const errors = new Set<string>();
+      for (const one of ofOneKey(idsOf(100)))
+        errors.add(await errorOf(schedule(broker, 60_000, [one])));
+      expect([...errors]).toEqual(['no error', 'POLICY_VIOLATION']);
+      const { length } = await pendingIds(broker);
+      expect(length).toBeGreaterThanOrEqual(60);
+      expect(length).toBeLessThan(90);
+      await broker.createTopic({ name: 'other', partitionCount: 1, replicationFactor: 1 });
+      await schedule(broker, 60_000, [keyed('a')], { topic: 'other' });
+      for (const key of ['a', 'b', 'c', 'k']) await schedule(broker, 60_000, [keyed('id0', key)]);
+    }),
+);
+
 describe('an ID whose key changes', () => {
   test('replaces its record, in later calls and within one call', () =>
     withMails({ brokers: 3 }, async ({ broker, sleep }) => {
@@ -108,7 +174,7 @@ describe('an ID whose key changes', () => {
     }));
 
   test('keeps its record if the new one is rejected', () =>
-    withMails({ settings: { 'scheduled.topic.bytes.max': 6000 } }, async ({ broker, sleep }) => {
+    withMails({ settings: { 'scheduled.topic.bytes.max': 1000 } }, async ({ broker, sleep }) => {
       await schedule(broker, 3000, [keyed('a')]);
       for (const key of IDS) {
         const large = keyed('a', key, 'x'.repeat(2000));
@@ -126,11 +192,53 @@ describe('an ID whose key changes', () => {
       expect(await valuesIn(broker)).toEqual(['id11']);
     }));
 
-  test('has one record after concurrent calls to one broker', () =>
-    withMails({ brokers: 3 }, async ({ broker }) => {
-      await schedule(broker, 60_000, [keyed('a')]);
-      await Promise.all(IDS.map((key) => schedule(broker, 60_000, [keyed('a', key)])));
-      expect(await pendingIds(broker)).toEqual(['a']);
+  test('keeps its latest record if an earlier request arrives again at new leaders', () =>
+    withMails({}, async ({ broker, cluster, sleep }) => {
+      for (const key of IDS) await schedule(broker, 60_000, [keyed('a', key)], { requestId: key });
+      cluster.kill(1);
+      await cluster.startBroker(1);
+      await sleep(5000);
+      for (const key of IDS.slice(0, -1))
+        await schedule(cluster.broker(1), 60_000, [keyed('a', key)], { requestId: key });
+      expect(await pendingIds(cluster.broker(1))).toEqual(['a']);
+    }));
+
+  test.each([1, 2, 3])('has one record after concurrent calls to all brokers (seed %i)', (seed) =>
+    withMails({ brokers: 3, seed }, async ({ broker, cluster }) => {
+      for (const keys of [IDS.slice(0, 3), IDS.slice(3, 6), IDS]) {
+        await Promise.all(
+          keys.map((key, at) => schedule(cluster.broker(1 + (at % 3)), 60_000, [keyed('a', key)])),
+        );
+        expect(await pendingIds(broker)).toEqual(['a']);
+      }
+    }),
+  );
+
+  test('does not deliver its old record if that becomes due during the replacement', () =>
+    withMails({}, async ({ broker, sleep }) => {
+      await schedule(broker, 300, [keyed('a', 'k', 'old')]);
+      beforeCalls(({ kind }) => kind === 'schedule' && sleep(600));
+      await schedule(broker, 0, [keyed('a', 'other', 'new')]);
+      await sleep(5000);
+      expect(await valuesIn(broker)).toEqual(['new']);
+    }));
+
+  test('is cancelled everywhere after a replacement that failed halfway', () =>
+    withMails({}, async (world) => {
+      const producer = await producerIn(world);
+      const messages = [{ key: 'k', value: 'old' }];
+      const { ids } = await producer.schedule({ topic: TOPIC, delay: '1h', messages });
+      let isStored = false;
+      beforeCalls(({ kind }) => {
+        if (isStored) throw new BrokerError('UNKNOWN_SERVER_ERROR');
+        isStored = kind === 'schedule';
+      });
+      const replaced = schedule(world.broker, 60_000, [keyed(ids[0]!, 'other')]);
+      expect(await errorOf(replaced)).toBe('UNKNOWN_SERVER_ERROR');
+      vi.restoreAllMocks();
+      expect(await pendingIds(world.broker)).toEqual([ids[0], ids[0]]);
+      expect(await cancel(world.broker, ids)).toEqual(ids);
+      expect(await pendingIds(world.broker)).toEqual([]);
     }));
 });
 

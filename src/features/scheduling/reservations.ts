@@ -1,0 +1,83 @@
+/**
+ * Orders the requests that schedule the same id, by timestamp ordering. Each attempt of a request
+ * has a version, and reserves its ids in every partition before it stores its records.
+ *
+ * Of two attempts, the lower one therefore either stores its record before the higher one looks for
+ * it, or is refused and starts again with a higher version.
+ */
+import type { Clock } from '../../platform/clock.ts';
+import { murmur2 } from '../../record/murmur2.ts';
+import type { Entry } from './pending-record-index.ts';
+
+/** Reservations are forgotten in generations. One ends after this long, or at this size. */
+const GENERATION_MS = 10_000;
+const GENERATION_SIZE_MAX = 50_000;
+const HOLD_MS = 2000;
+
+/** Versions follow the clock, so that an attempt rarely starts below an earlier one. */
+export function versionAfter(version: number, clock: Clock): number {
+  return Math.max(version + 1, Math.floor(clock.now() * 1000));
+}
+
+export class Reservations {
+  private readonly clock: Clock;
+  /** Versions by the hash of a record's key in the log. A collision costs only another attempt. */
+  private versions = new Map<number, number>();
+  private olderVersions = new Map<number, number>();
+  private generationEndMs = 0;
+  /** No version that was forgotten, stored, or reserved with an earlier leader is above this. */
+  private floor: number;
+  /** By offset, when each hold ends. The earliest end comes first. */
+  private readonly holds = new Map<number, number>();
+
+  constructor(clock: Clock) {
+    this.clock = clock;
+    this.floor = versionAfter(0, clock);
+  }
+
+  /** Call this for each version in the log that an earlier leader wrote. */
+  raiseFloor(version: number): void {
+    this.floor = Math.max(this.floor, version);
+  }
+
+  /** Reserves all of the keys, or returns a version that the next attempt must exceed. */
+  reserve(keys: readonly Uint8Array[], version: number): number | undefined {
+    this.forgetOld();
+    const hashes = keys.map(murmur2);
+    const highest = hashes.reduce((most, one) => Math.max(most, this.get(one)), this.floor);
+    if (highest >= version) return highest;
+    for (const hash of hashes) this.versions.set(hash, version);
+    return undefined;
+  }
+
+  isReserved(key: Uint8Array, version: number): boolean {
+    return this.get(murmur2(key)) === version;
+  }
+
+  /** Delays the delivery of a record while its replacement is stored in another partition. */
+  hold({ offset }: Entry): void {
+    this.holds.delete(offset);
+    this.holds.set(offset, this.clock.monotonic() + HOLD_MS);
+  }
+
+  isHeld({ offset }: Entry): boolean {
+    const untilMs = this.holds.get(offset);
+    return untilMs !== undefined && this.clock.monotonic() < untilMs;
+  }
+
+  private get(hash: number): number {
+    return this.versions.get(hash) ?? this.olderVersions.get(hash) ?? 0;
+  }
+
+  private forgetOld(): void {
+    const nowMs = this.clock.monotonic();
+    for (const [offset, untilMs] of this.holds) {
+      if (untilMs > nowMs) break;
+      this.holds.delete(offset);
+    }
+    if (nowMs < this.generationEndMs && this.versions.size < GENERATION_SIZE_MAX) return;
+    for (const version of this.olderVersions.values()) this.raiseFloor(version);
+    [this.olderVersions, this.versions] = [this.versions, new Map()];
+    this.generationEndMs = nowMs + GENERATION_MS;
+  }
+}
