@@ -20,6 +20,7 @@
  * Level 11: share groups store delayed records in pages. Older brokers would halt on those records.
  * Level 12: protected topics. Older brokers would delete them.
  * Level 13: scheduled records are stored by key. Older brokers would not replace or cancel them.
+ * Offsets also have key limits, on which older brokers would halt.
  */
 import { BrokerError, type ErrorName } from '../model/errors.ts';
 import { requireFormed, type FormingImage } from './forming.ts';
@@ -89,6 +90,9 @@ export const SUCCESSORS_LEVEL = 12;
 
 /** From this level on, a scheduled record's key decides which scheduler stores it. */
 export const SCHEDULE_BY_KEY_LEVEL = 13;
+
+/** From this level on, a group's offsets have the key limit of its members. */
+export const KEY_LIMITS_LEVEL = 13;
 
 /**
  * Returns the version of the data directory format that brokers use at this metadata level. Once

@@ -13,7 +13,7 @@
  * - Format 6: fenced brokers, and the features of metadata levels 7 to 9.
  * - Format 7: pages of delayed records in `__consumer_offsets`.
  * - Format 8: protected topics. An older release would delete them.
- * - Format 9: scheduled records are stored by key. An older release would not cancel them.
+ * - Format 9: scheduled records are stored by key, and committed offsets have key limits.
  */
 import type { Clock, Timer } from '../platform/clock.ts';
 import type { Disk } from '../platform/disk.ts';

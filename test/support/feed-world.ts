@@ -15,6 +15,7 @@ import type { KeyCacheOptions } from '../../src/gateway/key-filters/key-cache.ts
 import { FanOut } from '../../src/gateway/ws/fan-out.ts';
 import { Allowance } from '../../src/gateway/ws/limits.ts';
 import type { SessionModules } from '../../src/gateway/ws/session.ts';
+import { METADATA_LEVEL } from '../../src/metadata/metadata-feature-level.ts';
 import { BrokerError, type ErrorName } from '../../src/model/errors.ts';
 import type { Principal } from '../../src/model/principal.ts';
 import type { Authentication } from '../../src/model/sasl-authentication-interfaces.ts';
@@ -77,7 +78,8 @@ interface WorldOptions {
   readonly brokers?: number;
   readonly partitions?: number;
   readonly configs?: Record<string, string>;
-  readonly settings?: Record<string, number>;
+  readonly settings?: Record<string, number | string>;
+  readonly metadataLevel?: number;
   readonly keyCache?: KeyCacheOptions;
   readonly subscriptionsMax?: number;
   readonly memories?: TinyMemories | undefined;
@@ -114,17 +116,21 @@ export class FeedWorld implements World {
       'http.port': GATEWAY_PORT,
       ...options.settings,
     };
-    await inWorld({ brokers, seed, settings, virtualMsMax: 3_600_000 }, async (parts) => {
-      const world = new FeedWorld(parts, options);
-      for (const id of world.cluster.ids) await world.openGateway(id);
-      const topic = { name: TOPIC, partitionCount: partitions, configs };
-      await world.cluster
-        .broker(1)
-        .createTopic({ ...topic, replicationFactor: Math.min(brokers, 3) });
-      await world.pause(1000);
-      await script(world);
-      if (world.errors.length > 0) throw new AggregateError(world.errors, 'A gateway failed.');
-    });
+    const { metadataLevel = METADATA_LEVEL } = options;
+    await inWorld(
+      { brokers, seed, settings, metadataLevel, virtualMsMax: 3_600_000 },
+      async (parts) => {
+        const world = new FeedWorld(parts, options);
+        for (const id of world.cluster.ids) await world.openGateway(id);
+        const topic = { name: TOPIC, partitionCount: partitions, configs };
+        await world.cluster
+          .broker(1)
+          .createTopic({ ...topic, replicationFactor: Math.min(brokers, 3) });
+        await world.pause(1000);
+        await script(world);
+        if (world.errors.length > 0) throw new AggregateError(world.errors, 'A gateway failed.');
+      },
+    );
   }
 
   pause(ms: number): Promise<void> {

@@ -130,6 +130,10 @@ export function errorOf(wire: { error?: Maybe<string> }): { error?: ErrorName } 
   return typeof wire.error === 'string' ? { error: errorName(wire.error) } : {};
 }
 
+export function keyLimitOf({ keyLimit }: { readonly keyLimit?: Maybe<string> }) {
+  return keyLimit == null ? {} : { keyLimit };
+}
+
 export function topicIdOf({ topicId }: { readonly topicId?: Maybe<string> }): { topicId?: Uuid } {
   if (!topicId) return {};
   if (!isUuidText(topicId)) throw new MalformedBytes('a topic id is not valid');

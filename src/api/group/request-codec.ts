@@ -10,6 +10,7 @@ import {
   identityFromWire,
   identityToWire,
   instanceOf,
+  keyLimitOf,
   list,
   partitionFromWire,
   partitionToWire,
@@ -215,7 +216,7 @@ function commitToWire(
     predatesEpochs: request.predatesEpochs ?? null,
     mayWait: request.mayWait || null,
     offsets: request.offsets.map(
-      ({ topic, partition, offset, leaderEpoch, metadata, onlyForward, topicId }) => ({
+      ({ topic, partition, offset, leaderEpoch, metadata, onlyForward, topicId, keyLimit }) => ({
         topic,
         partition,
         offset,
@@ -223,6 +224,7 @@ function commitToWire(
         metadata,
         onlyForward: onlyForward ?? null,
         topicId: topicId ?? null,
+        keyLimit: keyLimit ?? null,
       }),
     ),
   };
@@ -241,6 +243,7 @@ function commitFromWire(
       metadata: text(committed.metadata),
       ...(committed.onlyForward ? { onlyForward: true as const } : {}),
       ...topicIdOf(committed),
+      ...keyLimitOf(committed),
     })),
     ...(wire.predatesEpochs ? { predatesEpochs: true } : {}),
     ...(wire.mayWait ? { mayWait: true } : {}),

@@ -171,6 +171,7 @@ export interface OffsetToCommit extends TopicPartition {
   readonly leaderEpoch?: number;
   readonly metadata: string;
   readonly onlyForward?: true;
+  readonly keyLimit?: string | undefined;
   readonly topicId?: Uuid;
 }
 
@@ -197,6 +198,7 @@ export interface CommittedOffset extends TopicPartition {
   readonly leaderEpoch?: number;
   readonly metadata: string;
   readonly isUnstable?: true;
+  readonly keyLimit?: string | undefined;
   readonly topicId?: Uuid;
 }
 
@@ -383,7 +385,17 @@ export interface ShareCallRequest {
   readonly call: Uint8Array;
 }
 
-export type GroupRequest =
+/** By topic, a hash of the keys that a client's token may read. */
+export type KeyLimits = ReadonlyMap<string, string>;
+
+/** Set by the authorization layer, never by a client. */
+interface Limited {
+  readonly keyLimits?: KeyLimits | undefined;
+}
+
+export type GroupRequest = ClientGroupRequest & Limited;
+
+type ClientGroupRequest =
   | ShareCallRequest
   | JoinGroupRequest
   | SyncGroupRequest

@@ -12,6 +12,7 @@ import {
   groupIdText,
   groupState,
   instanceOf,
+  keyLimitOf,
   list,
   numberIn,
   outcomeFromWire,
@@ -176,7 +177,7 @@ function fetchToWire({
 }: GroupResponseOf<'fetch-offsets'>): NonNullable<Wire['fetchOffsets']> {
   return {
     offsets: offsets.map(
-      ({ topic, partition, offset, leaderEpoch, metadata, isUnstable, topicId }) => ({
+      ({ topic, partition, offset, leaderEpoch, metadata, isUnstable, topicId, keyLimit }) => ({
         topic,
         partition,
         offset: offset ?? null,
@@ -184,6 +185,7 @@ function fetchToWire({
         metadata,
         isUnstable: isUnstable ?? null,
         topicId: topicId ?? null,
+        keyLimit: keyLimit ?? null,
       }),
     ),
   };
@@ -199,6 +201,7 @@ function fetchFromWire(wire: NonNullable<Wire['fetchOffsets']>): GroupResponseOf
       metadata: text(committed.metadata),
       ...(committed.isUnstable ? { isUnstable: true } : {}),
       ...topicIdOf(committed),
+      ...keyLimitOf(committed),
     })),
   };
 }

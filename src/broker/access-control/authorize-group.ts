@@ -4,6 +4,7 @@
  */
 import type {
   GroupDescription,
+  GroupRequest,
   GroupRequestKind,
   GroupRequestOf,
   GroupResponseOf,
@@ -21,6 +22,7 @@ import {
 } from './authorizer-types.ts';
 import { withoutHiddenTopics } from './hide-unauthorized-topics.ts';
 import { deadGroup } from '../../features/groups/multi-group-requests.ts';
+import { keyLimitOf, topicsUsedBy } from '../../features/groups/request-key-limits.ts';
 
 type Ask<Kind extends GroupRequestKind> = (
   request: GroupRequestOf<Kind>,
@@ -43,7 +45,18 @@ export async function authorizeGroupRequest<Kind extends GroupRequestKind>(
   ask: Ask<Kind>,
 ): Promise<GroupResponseOf<Kind>> {
   const kind: Kind = request.kind;
-  return GUARDS[kind](access, request, ask);
+  return GUARDS[kind](access, request, (allowed) => ask(withKeyLimits(access, allowed)));
+}
+
+function withKeyLimits<Request extends GroupRequest>(access: Access, request: Request): Request {
+  if (access.isUnrestricted === true) return request;
+  const keyLimits = new Map<string, string>();
+  for (const topic of topicsUsedBy(request)) {
+    const allowed = access.allowedKeys('read', topic);
+    if (allowed !== undefined && access.allows('read', topicOf({ topic })))
+      keyLimits.set(topic, keyLimitOf(allowed));
+  }
+  return keyLimits.size === 0 ? request : { ...request, keyLimits };
 }
 
 /**

@@ -135,13 +135,13 @@ async function offsetsOf(
     return { groupId, isShareGroup: true, offsets };
   }
   const response = await broker.group({ kind: 'fetch-offsets', groupId });
-  const offsets = response.offsets.flatMap(({ topic, partition, offset, metadata }) => {
+  const offsets = response.offsets.flatMap(({ topic, partition, offset, metadata, keyLimit }) => {
     const topicId = topicIds.get(topic);
     // Skip the offset if the topic was deleted or recreated while the group's offsets were being
     // fetched, because the offset may then belong to another topic with the same name.
     const isSameTopic = topicId !== undefined && image().topic(topic)?.topicId === topicId;
     if (!isSameTopic || offset === undefined || offset < 0) return [];
-    return { topicId, partition, offset, metadata };
+    return { topicId, partition, offset, metadata, keyLimit };
   });
   return { groupId, isShareGroup: false, offsets };
 }

@@ -125,9 +125,9 @@ function offsetRecords(
       ({ topic, partition, offset }) =>
         offset > (own.offset(groupId, topic, partition)?.offset ?? -1),
     )
-    .map(({ topic, partition, offset, metadata }) => ({
+    .map(({ topic, partition, offset, metadata, keyLimit }) => ({
       key: encodeOffsetKey({ groupId, topic, partition }),
-      value: encodeOffsetValue({ offset, metadata, committedAtMs }),
+      value: encodeOffsetValue({ offset, metadata, committedAtMs, keyLimit }),
     }));
 }
 

@@ -92,6 +92,7 @@ export function createGroups(modules: GroupModules): GroupRouter {
         modules,
       ),
       admit: modules.admit,
+      acceptsTokens: config.saslEnabledMechanisms.includes('OAUTHBEARER'),
       createShard: (partition) => {
         const onEvent = (event: GroupEvent): void => {
           observer.onEvent(event);

@@ -4,12 +4,8 @@
  */
 import { BrokerError } from '../../model/errors.ts';
 import type { NodeId, Uuid } from '../../model/ids.ts';
-import {
-  decodeGroupRequest,
-  decodeGroupResponse,
-  encodeGroupRequest,
-  encodeGroupResponse,
-} from '../../api/group/codec.ts';
+import { decodeGroupResponse, encodeGroupResponse } from '../../api/group/codec.ts';
+import { decodeForwarded, encodeForwarded } from './request-key-limits.ts';
 import { checkGroupId } from './state/validate-requests.ts';
 import type {
   GroupRequest,
@@ -175,7 +171,7 @@ export class GroupRouter {
    * forwarding broker uses that id to cancel the request if its client disconnects.
    */
   async handleForwarded(partition: number, bytes: Uint8Array, call?: string): Promise<Uint8Array> {
-    const request = decodeGroupRequest(bytes);
+    const request = decodeForwarded(bytes);
     const id = this.runtime.partitionId(partition);
     const handle = (options: GroupCallOptions) => this.handleOnceLoaded(id, request, options);
     const response =
@@ -227,7 +223,7 @@ export class GroupRouter {
     request: GroupRequest,
     signal: AbortSignal | undefined,
   ): Promise<GroupResponse> {
-    const bytes = encodeGroupRequest(request);
+    const bytes = encodeForwarded(request);
     const send = (call?: string) => coordinator.group(partition, bytes, call);
     const response =
       signal === undefined

@@ -24,6 +24,7 @@ import { decodeCall, onlyReads } from './state/share/coordinator-rpc-codec.ts';
 import type { GroupCallOptions } from '../../api/broker-api.ts';
 import type { Admit } from '../../cluster/replicas/transaction-verifier.ts';
 import { deadGroup } from './multi-group-requests.ts';
+import { withAllKeyLimits } from './request-key-limits.ts';
 import type { IdleGroupUsage } from './idle-group-usage.ts';
 import type { LagHistory } from './lag-history.ts';
 import type { RetryTopics } from './retry-topics.ts';
@@ -44,6 +45,8 @@ export interface HandlerModules {
   readonly retries: Pick<RetryTopics, 'refresh' | 'deleteFinished'>;
   readonly idle: Pick<IdleGroupUsage, 'of'>;
   readonly admit: Admit;
+  /** True if clients can log in with tokens, which may have key limits. */
+  readonly acceptsTokens: boolean;
 }
 
 const DELETE_CHUNK_SIZE = 200;
@@ -55,11 +58,12 @@ const PENDING_MS_MAX = 1000;
 
 export async function handleRequest(
   shard: GroupShard,
-  request: GroupRequest,
+  given: GroupRequest,
   modules: HandlerModules,
   options: GroupCallOptions,
 ): Promise<GroupResponse> {
   const { image } = modules.metadata;
+  const request = withAllKeyLimits(given, image, modules.acceptsTokens);
   switch (request.kind) {
     case 'fetch-offsets': {
       await shard.leadership.confirmActive();

@@ -132,6 +132,26 @@ test("a restore keeps the order of one key's scheduled records", async () => {
   });
 });
 
+test("a restore keeps a group's key limit", async () => {
+  const bucket = new MemoryBucket();
+  const [groupId, keyLimit] = ['page', 'f'.repeat(32)];
+  await withArchive({ bucket }, async (world) => {
+    await world.create(TOPIC);
+    await world.fill(TOPIC, 1);
+    const offsets = [{ topic: TOPIC, partition: 0, offset: 1, metadata: '' }];
+    const keyLimits = new Map([[TOPIC, keyLimit]]);
+    const commit = { groupId, generationId: -1, memberId: '', offsets, keyLimits };
+    await world.use((one) => one.group({ kind: 'commit-offsets', ...commit }));
+    await world.sleep(5000);
+    await world.caughtUp(TOPIC);
+  });
+  await withArchive({ bucket, seed: 2, brokers: 3 }, async (world) => {
+    await world.restore();
+    const { offsets } = await world.broker.group({ kind: 'fetch-offsets', groupId });
+    expect(offsets).toMatchObject([{ offset: 1, keyLimit }]);
+  });
+});
+
 test('a deleted topic is kept beyond its grace period until its restore has finished', () =>
   withArchive({}, async (world) => {
     await world.create('orders');

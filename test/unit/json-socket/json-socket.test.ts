@@ -579,6 +579,11 @@ describe('logins', () => {
     using member = await jsonClient(url, { protocols: ['json', 'bearer.t'], acks: true });
     await eventually(async () => expect(await committed(topic)).toEqual([5]));
     expect(valuesOf(member)).toEqual([1, 3, 5]);
+    const other = { t: { user: 'a', grants: [{ ...grants[0]!, key: 'k0' }, grants[1]!] } };
+    await using second = await startListener(cluster, { tokens: other });
+    const secondUrl = urlOf(topic, `?group=${topic}`, second.url);
+    const refused = await jsonClient(secondUrl, { protocols: ['json', 'bearer.t'] });
+    expect(await endOf(refused)).toMatch(/^1008 GROUP_AUTHORIZATION_FAILED: .*key limit/);
     await patient.clock.advance(3_600_000);
     expect(await endOf(member)).toMatch(/^4401 .*expired/);
   });

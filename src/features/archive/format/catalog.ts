@@ -18,7 +18,13 @@ const GROUP = z.object({
   isShareGroup: z.boolean(),
   /** For a share group, the offset is that of the first unfinished record. */
   offsets: z.array(
-    z.object({ topicId: z.string(), partition: count, offset: count, metadata: z.string() }),
+    z.object({
+      topicId: z.string(),
+      partition: count,
+      offset: count,
+      metadata: z.string(),
+      keyLimit: z.string().optional(),
+    }),
   ),
 });
 

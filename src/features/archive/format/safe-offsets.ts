@@ -17,6 +17,7 @@ export interface TopicHeads {
 export interface Offset extends TopicPartition {
   readonly offset: number;
   readonly metadata: string;
+  readonly keyLimit?: string;
   /** The offset in the newest catalog. */
   readonly newest: number;
 }
@@ -38,7 +39,7 @@ export function planGroups(
     const offsets = group.offsets.flatMap((latest): Offset[] => {
       const topic = byId.get(latest.topicId);
       if (topic === undefined) return [];
-      const { partition } = latest;
+      const { partition, keyLimit } = latest;
       const { start = 0, end = 0 } = topic.heads[partition] ?? {};
       const clamp = (value: number): number => Math.min(Math.max(value, start), end);
       // Use the group's offset from the older catalog (`safe`), or the log start offset if that
@@ -47,7 +48,8 @@ export function planGroups(
       const { offset = start, metadata = '' } = earlier.get(keyOf(latest)) ?? {};
       const chosen = latest.offset <= offset ? latest : { offset, metadata };
       const clamped = { offset: clamp(chosen.offset), newest: clamp(latest.offset) };
-      return [{ topic: topic.name, partition, metadata: chosen.metadata, ...clamped }];
+      const limit = keyLimit === undefined ? {} : { keyLimit };
+      return [{ topic: topic.name, partition, metadata: chosen.metadata, ...clamped, ...limit }];
     });
     return offsets.length === 0 ? [] : { ...group, offsets };
   });

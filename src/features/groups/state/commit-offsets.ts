@@ -15,7 +15,11 @@ import {
   type RecordedOffset,
   utf8Length,
 } from './records.ts';
-import type { CommitOffsetsRequest, OffsetToCommit } from '../../../api/group/requests.ts';
+import type {
+  CommitOffsetsRequest,
+  KeyLimits,
+  OffsetToCommit,
+} from '../../../api/group/requests.ts';
 import { recordBytes, type CoordinatorStep } from './coordinator-step.ts';
 
 const INT32_MAX = 0x7fff_ffff;
@@ -47,6 +51,7 @@ export interface AdmittedCommit extends Omit<CommitOffsetsRequest, 'kind' | 'tra
   readonly kind: 'commit-in-transaction';
   readonly producer: ProducerIdentity;
   readonly transactionNumber: number;
+  readonly keyLimits?: KeyLimits | undefined;
 }
 
 type Commit = Omit<CommitOffsetsRequest, 'kind'>;
@@ -73,7 +78,7 @@ export function commitInTransaction(
     else group.memberOfGeneration(request);
   }
   const records: GroupRecord[] = [];
-  const partitions = request.offsets.map((committed) => {
+  const partitions = withKeyLimits(step, request).map((committed) => {
     const { topic, partition } = committed;
     const error = faultOf(step, group, committed);
     if (error !== undefined) return { topic, partition, error };
@@ -91,6 +96,7 @@ export function commitOffsets(
   request: CommitOffsetsRequest & {
     /** Set by the broker if every topic is being restored. No member can have read such a topic. */
     readonly isRestore?: boolean;
+    readonly keyLimits?: KeyLimits | undefined;
   },
   token: number,
 ): void {
@@ -100,7 +106,7 @@ export function commitOffsets(
   const all: GroupRecord[] = [];
   const changed: GroupRecord[] = [];
   const unchanged: RecordedOffset[] = [];
-  const partitions = request.offsets.map((committed) => {
+  const partitions = withKeyLimits(step, request).map((committed) => {
     const { topic, partition } = committed;
     const error = faultOf(step, group, committed);
     if (error !== undefined) return { topic, partition, error };
@@ -123,6 +129,20 @@ export function commitOffsets(
   for (const record of records) step.write(record);
   group.isExpiryAnnounced = false;
   step.answer(token, { kind: 'commit-offsets', partitions });
+}
+
+/** An operator's commit leaves the group's key limit as it is. */
+function withKeyLimits(
+  { state }: CoordinatorStep,
+  { groupId, offsets, keyLimits }: Pick<AdmittedCommit, 'groupId' | 'offsets' | 'keyLimits'>,
+): readonly OffsetToCommit[] {
+  const limits = new Map<string, string | undefined>(keyLimits);
+  return offsets.map((one) => {
+    const { topic } = one;
+    if (!limits.has(topic)) limits.set(topic, state.ahead.keyLimitOf(groupId, topic));
+    const keyLimit = limits.get(topic);
+    return keyLimit === undefined ? one : { ...one, keyLimit };
+  });
 }
 
 function isSuperseded(
@@ -224,6 +244,7 @@ function faultOf(
 function isSame(step: CoordinatorStep, before: RecordedOffset, committed: OffsetToCommit): boolean {
   const { offset, leaderEpoch, metadata } = committed;
   if (before.offset !== offset || before.leaderEpoch !== leaderEpoch) return false;
+  if (before.keyLimit !== committed.keyLimit) return false;
   const ageMs = step.dateMs - before.committedAtMs;
   const sameForMs = Math.min(SAME_FOR_MS, step.settings.offsetsRetentionMs / 100);
   return before.metadata === metadata && ageMs >= 0 && ageMs < sameForMs;
@@ -234,7 +255,7 @@ function isSame(step: CoordinatorStep, before: RecordedOffset, committed: Offset
  * committed offset. kafkajs commits -1 to mean "latest".
  */
 function recordOf(step: CoordinatorStep, group: Group, committed: OffsetToCommit): GroupRecord {
-  const { topic, partition, offset, leaderEpoch, metadata } = committed;
+  const { topic, partition, offset, leaderEpoch, metadata, keyLimit } = committed;
   const key = encodeOffsetKey({ groupId: group.id, topic, partition });
   if (offset < 0) return { key, value: null };
   const value = encodeOffsetValue({
@@ -242,6 +263,7 @@ function recordOf(step: CoordinatorStep, group: Group, committed: OffsetToCommit
     ...(leaderEpoch === undefined ? {} : { leaderEpoch }),
     metadata,
     committedAtMs: step.dateMs,
+    keyLimit,
   });
   return { key, value };
 }

@@ -21,6 +21,7 @@ export function deleteOffsets(
   const subscribed = subscribedTopics(group);
   const partitions = request.partitions.map(({ topic, partition }) => {
     const error = deleteOffset(step, { groupId, topic, partition }, subscribed);
+    if (error === undefined) group.keyLimits?.delete(topic);
     return error === undefined ? { topic, partition } : { topic, partition, error };
   });
   step.answer(token, { kind: 'delete-offsets', partitions });

@@ -1,3 +1,4 @@
+import { keyLimitOf } from '../../../api/group/codec-fields.ts';
 import { BrokerError } from '../../../model/errors.ts';
 import type { GroupImage } from './group-image.ts';
 import { checkConsumerFetch } from './consumer-protocol/offsets.ts';
@@ -6,6 +7,7 @@ import type {
   GroupRequestOf,
   GroupResponseOf,
 } from '../../../api/group/requests.ts';
+import { checkKeyLimits } from './key-limits.ts';
 import { checkGroupId } from './validate-requests.ts';
 
 /**
@@ -20,6 +22,7 @@ export function fetchOffsets(
   const { groupId, partitions } = request;
   checkGroupId(groupId);
   checkMember(image, request);
+  checkKeyLimits(image, request);
   const wanted = partitions ?? [...image.offsetsOf(groupId)];
   const offsets = wanted.map(({ topic, partition }): CommittedOffset => {
     const recorded = image.offset(groupId, topic, partition) ?? { offset: undefined, metadata: '' };
@@ -32,7 +35,7 @@ export function fetchOffsets(
 
 function shown(committed: CommittedOffset): CommittedOffset {
   const { topic, partition, offset, leaderEpoch, metadata } = committed;
-  const position = { topic, partition, offset, metadata };
+  const position = { topic, partition, offset, metadata, ...keyLimitOf(committed) };
   return leaderEpoch === undefined ? position : { ...position, leaderEpoch };
 }
 

@@ -25,6 +25,7 @@ import { dropTopic, expireOffsets } from './expire-offsets.ts';
 import { heartbeat } from './classic-heartbeat-handler.ts';
 import type { GroupImage } from './group-image.ts';
 import { clientOfMemberGone, noteReturn, signsOf } from './member-diagnostics.ts';
+import { checkKeyLimits, noteKeyLimits } from './key-limits.ts';
 import { joinGroup } from './join-group.ts';
 import { leaveGroup } from './leave-group.ts';
 import {
@@ -192,7 +193,7 @@ export class GroupCoordinator {
         const mayCreate = request.kind !== 'sync' && request.kind !== 'share';
         this.eviction.makeRoom(step, request.groupId, mayCreate);
       }
-      dispatch(step, request, token);
+      dispatchIfSameKeys(step, request, token);
     } catch (error) {
       if (!(error instanceof BrokerError)) throw error;
       if (error.errorName === 'UNKNOWN_MEMBER_ID' && 'memberId' in request) {
@@ -450,6 +451,21 @@ function consumersFor(step: CoordinatorStep, request: ClassicRequest): ConsumerG
     throw new BrokerError('UNKNOWN_MEMBER_ID');
   downgradeEmpty(step, group.consumers);
   return undefined;
+}
+
+function dispatchIfSameKeys(
+  step: CoordinatorStep,
+  request: CoordinatorRequest,
+  token: number,
+): void {
+  if (!('groupId' in request && 'keyLimits' in request) || request.keyLimits === undefined)
+    return dispatch(step, request, token);
+  const before = step.group(request.groupId);
+  checkKeyLimits(step.state.ahead, request, before);
+  const wasEmpty = before?.isEmpty ?? true;
+  dispatch(step, request, token);
+  const group = step.group(request.groupId);
+  if (group?.isEmpty === false) noteKeyLimits(group, request.keyLimits, wasEmpty);
 }
 
 function dispatch(step: CoordinatorStep, request: CoordinatorRequest, token: number): void {

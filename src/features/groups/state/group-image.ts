@@ -82,7 +82,11 @@ export class GroupImage {
       for (const { topic, partitions } of topics) {
         const bytesOfKey = bytesOfGroup + utf8Length(topic);
         for (const { partition, recorded } of partitions) {
-          const size = OFFSET_RECORD_BYTES + bytesOfKey + utf8Length(recorded.metadata);
+          const size =
+            recorded.keyLimit === undefined
+              ? OFFSET_RECORD_BYTES + bytesOfKey + utf8Length(recorded.metadata)
+              : encodeOffsetKey({ groupId, topic, partition }).length +
+                encodeOffsetValue(recorded).length;
           image.putOffset({ groupId, topic, partition }, { value: recorded, size });
         }
       }
@@ -269,6 +273,18 @@ export class GroupImage {
     return this.offsets.get(groupId)?.get(topic)?.get(partition)?.value;
   }
 
+  /** The key limit of the group's committed or pending offsets of a topic, if one is known. */
+  keyLimitOf(groupId: string, topic: string): string | undefined {
+    for (const { value } of this.offsets.get(groupId)?.get(topic)?.values() ?? [])
+      if (value.keyLimit !== undefined) return value.keyLimit;
+    for (const key of this.pending.keysOf(groupId)) {
+      if (key.topic !== topic) continue;
+      for (const { recorded } of this.pending.at(key))
+        if (recorded?.keyLimit !== undefined) return recorded.keyLimit;
+    }
+    return undefined;
+  }
+
   *offsetsOf(groupId: string): Generator<CommittedPosition, void, undefined> {
     for (const topic of this.offsets.get(groupId)?.keys() ?? []) {
       yield* this.offsetsOfTopic(groupId, topic);
@@ -340,7 +356,9 @@ function memoryOfTopic(groupId: string, topic: string): number {
 }
 
 function memoryOfOffset(offset: Sized<RecordedOffset> | null | undefined): number {
-  return offset ? STATE_COSTS.offset + offset.value.metadata.length * STATE_COSTS.storedByte : 0;
+  if (!offset) return 0;
+  const { metadata, keyLimit = '' } = offset.value;
+  return STATE_COSTS.offset + (metadata.length + keyLimit.length) * STATE_COSTS.storedByte;
 }
 
 function memoryOfGeneration(generation: Sized<RecordedGeneration> | null | undefined): number {
@@ -354,6 +372,7 @@ function isSameOffset(a: RecordedOffset, b: RecordedOffset): boolean {
     a.offset === b.offset &&
     a.committedAtMs === b.committedAtMs &&
     a.leaderEpoch === b.leaderEpoch &&
+    a.keyLimit === b.keyLimit &&
     a.metadata === b.metadata
   );
 }

@@ -6,7 +6,7 @@
 import { MalformedBytes } from '../../../base/byte-reader.ts';
 import { guarded } from '../../../protocol/client-frame.ts';
 import { flotilla } from '../../../protocol/generated/group.js';
-import { bytes, epochOf, text } from '../../../api/group/codec-fields.ts';
+import { bytes, epochOf, keyLimitOf, text } from '../../../api/group/codec-fields.ts';
 import { GroupLogTooNew, type GroupRecord, type RecordedOffset } from './records.ts';
 import { ByteWriter } from '../../../base/byte-writer.ts';
 
@@ -72,6 +72,7 @@ function offsetsToWire({ groupId, topics }: GroupOffsets): WireOffsets {
         leaderEpoch: recorded.leaderEpoch ?? null,
         metadata: recorded.metadata,
         committedAtMs: recorded.committedAtMs,
+        keyLimit: recorded.keyLimit ?? null,
       })),
     })),
   };
@@ -130,6 +131,7 @@ function* offsetsFromWire(
             ...epochOf(one),
             metadata: text(one.metadata),
             committedAtMs: one.committedAtMs ?? 0,
+            ...keyLimitOf(one),
           },
         })),
       })),

@@ -105,6 +105,8 @@ export class Group {
    * Empty.
    */
   consumers: ConsumerGroup | undefined;
+  /** The key limits of the members by topic (key-limits.ts). Stale while the group is empty. */
+  keyLimits: Map<string, string> | undefined;
   /** When the group was created, or 0 if that was before this coordinator became active. */
   readonly createdAtMs: number;
 

@@ -8,6 +8,10 @@
  */
 import { ByteReader, MalformedBytes } from '../../../base/byte-reader.ts';
 import { ByteWriter } from '../../../base/byte-writer.ts';
+import { compileStruct } from '../../../protocol/kafka/compile.ts';
+import { int32, int64, string, type ValueOf } from '../../../protocol/kafka/message-schema-dsl.ts';
+import { WireReader } from '../../../protocol/kafka/wire-reader.ts';
+import { WireWriter } from '../../../protocol/kafka/wire-writer.ts';
 
 /** One record as stored in the log. */
 export interface GroupRecord {
@@ -33,6 +37,8 @@ export interface RecordedOffset {
   readonly leaderEpoch?: number;
   readonly metadata: string;
   readonly committedAtMs: number;
+  /** See key-limits.ts. Empty for all keys, and undefined if the limit is not known. */
+  readonly keyLimit?: string | undefined;
 }
 
 export interface RecordedMember {
@@ -81,6 +87,8 @@ export class GroupLogTooNew extends Error {
 
 const OFFSET_KEY_VERSION = 1;
 const OFFSET_VALUE_VERSION = 3;
+/** Kafka's first version with tagged fields. Only offsets with a known key limit use it. */
+const LIMITED_OFFSET_VERSION = 4;
 const GENERATION_KEY_VERSION = 2;
 const GENERATION_VALUE_VERSION = 3;
 
@@ -95,6 +103,21 @@ const MEMBER_FIELDS_BYTES = 24;
  * and metadata.
  */
 export const OFFSET_RECORD_BYTES = 34;
+
+/**
+ * The tag of Flotilla's own tagged field. It is far above the tags that Kafka uses, and Kafka's
+ * readers skip the field.
+ */
+export const OWN_TAG = 10_000;
+
+const LIMITED_OFFSET_FIELDS = {
+  offset: int64(),
+  leaderEpoch: int32(),
+  metadata: string(),
+  committedAtMs: int64(),
+  keyLimit: string({ tag: OWN_TAG }),
+};
+const limitedOffset = compileStruct(LIMITED_OFFSET_FIELDS, LIMITED_OFFSET_VERSION, true);
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
@@ -113,10 +136,18 @@ export function encodeGenerationKey(groupId: string): Uint8Array {
 }
 
 export function encodeOffsetValue(recorded: RecordedOffset): Uint8Array {
+  const { keyLimit, leaderEpoch = -1 } = recorded;
+  if (keyLimit !== undefined) {
+    const writer = new WireWriter().int16(LIMITED_OFFSET_VERSION);
+    limitedOffset.write(writer, { ...recorded, leaderEpoch, keyLimit });
+    const whole = new ByteWriter(writer.size);
+    for (const chunk of writer.chunks()) whole.bytes(chunk);
+    return whole.finish();
+  }
   return new ByteWriter()
     .int16(OFFSET_VALUE_VERSION)
     .int64(recorded.offset)
-    .int32(recorded.leaderEpoch ?? -1)
+    .int32(leaderEpoch)
     .string(recorded.metadata)
     .int64(recorded.committedAtMs)
     .finish();
@@ -166,6 +197,7 @@ export function decodeKey(bytes: Uint8Array): OffsetKey | GenerationKey {
 export function decodeOffsetValue(bytes: Uint8Array): RecordedOffset {
   const reader = new ByteReader(bytes);
   const version = reader.int16();
+  if (version === LIMITED_OFFSET_VERSION) return decodeLimitedOffset(bytes);
   if (version !== OFFSET_VALUE_VERSION) throw tooNew('an offset', version);
   const offset = reader.int64();
   const leaderEpoch = reader.int32();
@@ -175,6 +207,15 @@ export function decodeOffsetValue(bytes: Uint8Array): RecordedOffset {
     metadata: readString(reader),
     committedAtMs: reader.int64(),
   });
+}
+
+function decodeLimitedOffset(bytes: Uint8Array): RecordedOffset {
+  const reader = new WireReader(bytes);
+  reader.int16();
+  const wire = limitedOffset.read(reader) as ValueOf<typeof LIMITED_OFFSET_FIELDS>;
+  const { offset, leaderEpoch, metadata, committedAtMs, keyLimit } = wire;
+  const epoch = leaderEpoch < 0 ? {} : { leaderEpoch };
+  return atEnd(reader, { offset, ...epoch, metadata, committedAtMs, keyLimit });
 }
 
 /** The byte arrays in the result share memory with `bytes`. */
@@ -237,7 +278,7 @@ function readString(reader: ByteReader): string {
   return value;
 }
 
-function atEnd<T>(reader: ByteReader, value: T): T {
+function atEnd<T>(reader: { readonly remaining: number }, value: T): T {
   if (reader.remaining !== 0)
     throw new MalformedBytes(`${reader.remaining} trailing bytes after a record`);
   return value;

@@ -22,7 +22,7 @@ import {
 } from '../../../../protocol/kafka/message-schema-dsl.ts';
 import { WireReader } from '../../../../protocol/kafka/wire-reader.ts';
 import { WireWriter } from '../../../../protocol/kafka/wire-writer.ts';
-import { tooNew, type GroupRecord } from '../records.ts';
+import { OWN_TAG, tooNew, type GroupRecord } from '../records.ts';
 import type { GroupProtocol } from '../../../../api/group/requests.ts';
 import { byTopic, keyOf, keysOf, type Grants, type Partitions } from './partition-set.ts';
 
@@ -87,11 +87,6 @@ export interface ConsumerKey<Kind extends RecordKind = RecordKind> {
 /** The member states. The index of each one is its numeric code in Kafka's record format. */
 const MEMBER_STATES = ['stable', 'revoking', 'awaiting'] as const;
 const VALUE_VERSION = 0;
-/**
- * The tag of Flotilla's own tagged field. It is far above the tags that Kafka uses, and Kafka's
- * readers skip the field.
- */
-const OWN_TAG = 10_000;
 
 interface Format<Value> {
   readonly type: number;

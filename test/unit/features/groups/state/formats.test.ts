@@ -125,11 +125,11 @@ describe('a __consumer_offsets record', () => {
     const cases: [Uint8Array, Uint8Array][] = [
       [Uint8Array.of(0, 3, 0, 1, 103), encodeGenerationValue(generation)],
       [encodeGenerationKey('g'), Uint8Array.of(0, 4)],
-      [encodeOffsetKey(offsetKey), Uint8Array.of(0, 4, 1, 1)],
+      [encodeOffsetKey(offsetKey), Uint8Array.of(0, 5, 1, 1)],
     ];
     for (const [key, value] of cases) {
       expect(() => image.replay(key, value)).toThrow(GroupLogTooNew);
-      expect(() => image.replay(key, value)).toThrow(/of version [34]/);
+      expect(() => image.replay(key, value)).toThrow(/of version [345]/);
     }
     expect(image.sizeBytes).toBe(0);
     const snapshot = flotilla.group.v1.GroupSnapshot.encode({ version: 4 }).finish();
