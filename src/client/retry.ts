@@ -104,7 +104,7 @@ export async function retry<T>(
   const { retries = RETRIES } = options;
   const backoff = new JitteredBackoff(options, deps.random);
   for (let retryCount = 0; ; retryCount += 1) {
-    throwIfAborted(signal);
+    signal?.throwIfAborted();
     try {
       return await attempt(retryCount);
     } catch (error) {
@@ -133,8 +133,4 @@ export function unlessAborted<T>(work: Promise<T>, signal: AbortSignal | undefin
     work.then(resolve, reject);
     return () => undefined;
   }, signal);
-}
-
-export function throwIfAborted(signal: AbortSignal | undefined): void {
-  if (signal?.aborted) throw signal.reason as Error;
 }

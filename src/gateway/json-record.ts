@@ -4,7 +4,6 @@
  */
 import { isUtf8 } from 'node:buffer';
 import { nearestName } from '../base/nearest-name.ts';
-import { isWellFormed } from '../base/well-formed-unicode.ts';
 import type { NewRecord } from '../record/batch-builder.ts';
 import type { RecordHeader } from '../record/record-cursor.ts';
 
@@ -178,7 +177,7 @@ function bytesOf(fields: Fields, name: 'key' | 'value'): Uint8Array | null | und
     throw new NoRecord(`its "${name}" must be a string${example}`);
   }
   // A lone surrogate cannot be encoded as UTF-8.
-  if (!isWellFormed(text)) throw wrong(name, text);
+  if (!text.isWellFormed()) throw wrong(name, text);
   return Buffer.from(text);
 }
 
@@ -198,7 +197,7 @@ function headerOf(header: Fields): RecordHeader {
   const { key } = header;
   if (key === undefined) throw new NoRecord('one of its headers has no "key"');
   if (typeof key !== 'string') throw new NoRecord('the "key" of each header must be a string');
-  if (!isWellFormed(key)) throw wrong('headers', key);
+  if (!key.isWellFormed()) throw wrong('headers', key);
   try {
     checkNames(header, HEADER_FIELDS, 'header');
     return { key, value: bytesOf(header, 'value') ?? null };

@@ -10,8 +10,7 @@ export class ListedOffsets {
   /** Call the result when the read has ended. It returns the highest listed offset, or 0. */
   startRead(tp: TopicPartition): () => number {
     const name = nameOf(tp);
-    const entry = this.partitions.get(name) ?? { reads: 0, offset: 0 };
-    this.partitions.set(name, entry);
+    const entry = this.partitions.getOrInsertComputed(name, () => ({ reads: 0, offset: 0 }));
     entry.reads += 1;
     return () => {
       entry.reads -= 1;

@@ -99,7 +99,7 @@ export class SearchQueue {
 
   private open(tp: TopicPartition): Partition {
     const name = nameOf(tp);
-    const partition = this.partitions.get(name) ?? {
+    const partition = this.partitions.getOrInsertComputed(name, () => ({
       name,
       urgent: new Set(),
       searches: new Set(),
@@ -107,8 +107,7 @@ export class SearchQueue {
       resultBytes: 0,
       stalledFetches: 0,
       isScheduled: false,
-    };
-    this.partitions.set(name, partition);
+    }));
     return partition;
   }
 

@@ -67,11 +67,12 @@ export class SpillReadAhead {
   }
 
   private readerOf(extent: Extent): Reader {
-    let reader = this.readers.get(extent);
-    if (reader === undefined) {
-      reader = { nextSlices: 1, steadyReads: 0, heldSlices: 0, takenSlices: 0 };
-      this.readers.set(extent, reader);
-    }
+    const reader = this.readers.getOrInsertComputed(extent, () => ({
+      nextSlices: 1,
+      steadyReads: 0,
+      heldSlices: 0,
+      takenSlices: 0,
+    }));
     return reader;
   }
 

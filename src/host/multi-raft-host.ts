@@ -187,8 +187,8 @@ export class MultiRaftHost {
     });
     const { clusterId, formatId } = options;
     const sinceMs = Math.floor(modules.clock.now());
-    let exclude!: (refusal: Refusal) => void;
-    this.excluded = new Promise((resolve) => (exclude = resolve));
+    const { promise, resolve: exclude } = Promise.withResolvers<Refusal>();
+    this.excluded = promise;
     this.peers = new PeerConnections(
       {
         self: { ...options.self, clusterId, formatId, sinceMs, takesPieces: true },

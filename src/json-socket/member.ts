@@ -9,7 +9,6 @@ import { deadLetterError } from '../client/consumer/handler-failure-policy.ts';
 import { groupOwnership } from '../client/consumer/select-group-protocol.ts';
 import type { ConsumerConfig, EachMessagePayload } from '../client/types/consumer.ts';
 import { HttpError, invalidRequest } from '../gateway/http/response-builders.ts';
-import { toBase64 } from '../gateway/http/topics/read-records.ts';
 import { describeTopic } from '../gateway/http/topics/topic-lookup.ts';
 import { BrokerError } from '../model/errors.ts';
 import type { Timer } from '../platform/clock.ts';
@@ -233,6 +232,6 @@ function frameOf({ topic, partition, message }: EachMessagePayload, ack: string)
   );
   const [offset, timestampMs] = [Number(message.offset), Number(message.timestamp)];
   const record = { offset, timestampMs, key, value, headers };
-  const line = jsonLineOf({ topic, partition }, record, toBase64);
+  const line = jsonLineOf({ topic, partition }, record);
   return `${line.slice(0, -1)},"ack":"${ack}"}`;
 }

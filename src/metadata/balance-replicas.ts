@@ -177,8 +177,7 @@ class Search {
   }
 
   private heldBy(id: NodeId): Set<Partition> {
-    let held = this.held.get(id);
-    if (held === undefined) this.held.set(id, (held = new Set()));
+    const held = this.held.getOrInsertComputed(id, () => new Set());
     return held;
   }
 }

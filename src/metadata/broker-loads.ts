@@ -222,11 +222,10 @@ export class BrokerLoads {
   }
 
   of(topic: string): TopicLoads {
-    let loads = this.topics.get(topic);
-    if (loads === undefined) {
-      loads = new TopicLoads(this.brokers, this.replicas, this.leaders);
-      this.topics.set(topic, loads);
-    }
+    const loads = this.topics.getOrInsertComputed(
+      topic,
+      () => new TopicLoads(this.brokers, this.replicas, this.leaders),
+    );
     return loads;
   }
 }

@@ -188,10 +188,8 @@ const known = new WeakMap<BrokerConfig, WeakMap<Uint8Array, GroupConfig>>();
  */
 export function groupConfigOf(image: Entries, groupId: string, broker: BrokerConfig): GroupConfig {
   const bytes = image.entries(GROUP_CONFIG_KIND).get(groupId) ?? NONE;
-  let ofBroker = known.get(broker);
-  if (ofBroker === undefined) known.set(broker, (ofBroker = new WeakMap()));
-  let config = ofBroker.get(bytes);
-  if (config === undefined) ofBroker.set(bytes, (config = compute(configsIn(bytes), broker)));
+  const ofBroker = known.getOrInsertComputed(broker, () => new WeakMap());
+  const config = ofBroker.getOrInsertComputed(bytes, () => compute(configsIn(bytes), broker));
   return config;
 }
 

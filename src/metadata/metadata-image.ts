@@ -229,8 +229,7 @@ export class MetadataImage {
    * returned until one of those entries changes.
    */
   entriesVersion(kind: string): object {
-    let version = this.entriesVersions.get(kind);
-    if (version === undefined) this.entriesVersions.set(kind, (version = {}));
+    const version = this.entriesVersions.getOrInsertComputed(kind, () => ({}));
     return version;
   }
 

@@ -303,11 +303,9 @@ const entriesOfBrokers = new WeakMap<BrokerConfig, readonly ConfigEntry[]>();
  * topics set few configs or none, and a topic listing describes thousands of topics.
  */
 function withoutOwnValues(brokerConfig: BrokerConfig): readonly ConfigEntry[] {
-  let entries = entriesOfBrokers.get(brokerConfig);
-  if (entries === undefined) {
-    entries = TOPIC_SETTING_NAMES.map((name) => describeEntry(name, new Map(), brokerConfig));
-    entriesOfBrokers.set(brokerConfig, entries);
-  }
+  const entries = entriesOfBrokers.getOrInsertComputed(brokerConfig, () =>
+    TOPIC_SETTING_NAMES.map((name) => describeEntry(name, new Map(), brokerConfig)),
+  );
   return entries;
 }
 

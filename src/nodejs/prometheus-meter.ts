@@ -144,11 +144,10 @@ class Sums implements Counter {
       labels.length === 1
         ? (values[labels[0]!] ?? '')
         : labels.map((label) => values[label] ?? '').join('\0');
-    let sum = series.get(key);
-    if (sum === undefined) {
-      sum = { pairs: renderLabels(labels, values), value: 0 };
-      series.set(key, sum);
-    }
+    const sum = series.getOrInsertComputed(key, () => ({
+      pairs: renderLabels(labels, values),
+      value: 0,
+    }));
     return sum;
   }
 }

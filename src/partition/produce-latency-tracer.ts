@@ -49,14 +49,14 @@ export class BatchTrace {
   private isRepeated = false;
   private isAnswered = false;
   private readonly complete: Promise<void>;
-  private completed: () => void = () => undefined;
+  private readonly completion = Promise.withResolvers<void>();
 
   /** `startMs` is when the request reached the leader. */
   constructor(leader: NodeId, clock: Clock, startMs: number = clock.monotonic()) {
     this.leader = leader;
     this.clock = clock;
     this.startMs = startMs;
-    this.complete = new Promise((resolve) => (this.completed = resolve));
+    this.complete = this.completion.promise;
   }
 
   queued(isRepeated: boolean): void {
@@ -83,7 +83,7 @@ export class BatchTrace {
     if (this.committedMs === undefined) return false;
     const isWaitedFor = (id: NodeId) => this.replicas.get(id) === undefined;
     if (log.isLeader && log.inSyncReplicas().some(isWaitedFor)) return false;
-    this.completed();
+    this.completion.resolve();
     return true;
   }
 

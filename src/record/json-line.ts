@@ -17,17 +17,15 @@ type Decoded = { readonly key?: Uint8Array; readonly value?: Uint8Array };
 export function jsonLineOf(
   from: TopicPartition,
   record: RecordView & { readonly decoded?: Decoded },
-  toBase64: (bytes: Uint8Array) => string,
 ): string {
-  const field = (name: string, bytes: Uint8Array | null) => bytesField(name, bytes, toBase64);
   const line = JSON.stringify({
     topic: from.topic,
     partition: from.partition,
     offset: record.offset,
     timestampMs: record.timestampMs,
-    ...field('key', record.key),
-    ...field('value', record.value),
-    headers: record.headers.map(({ key, value }) => ({ key, ...field('value', value) })),
+    ...bytesField('key', record.key),
+    ...bytesField('value', record.value),
+    headers: record.headers.map(({ key, value }) => ({ key, ...bytesField('value', value) })),
   });
   if (record.decoded === undefined) return line;
   const { key, value } = record.decoded;
@@ -35,16 +33,12 @@ export function jsonLineOf(
 }
 
 /** Returns the field `name` with the bytes as text, or `nameBase64` if they are not UTF-8. */
-export function bytesField(
-  name: string,
-  bytes: Uint8Array | null,
-  toBase64: (bytes: Uint8Array) => string,
-): Record<string, string | null> {
+export function bytesField(name: string, bytes: Uint8Array | null): Record<string, string | null> {
   if (bytes === null) return { [name]: null };
   try {
     return { [name]: decoder.decode(bytes) };
   } catch {
-    return { [`${name}Base64`]: toBase64(bytes) };
+    return { [`${name}Base64`]: bytes.toBase64() };
   }
 }
 

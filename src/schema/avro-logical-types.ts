@@ -5,7 +5,7 @@
 import { ByteReader } from '../base/byte-reader.ts';
 import type { AvroComplex } from './registry-schema-types.ts';
 import { dateTimeText, decimalText, UUID_BYTES, uuidText } from './value-text.ts';
-import { hex, length, lowFirst, type Shown, shownInteger, varint, zigzag } from './wire.ts';
+import { length, lowFirst, type Shown, shownInteger, varint, zigzag } from './wire.ts';
 
 /** Returns undefined for a value outside the range of the type. */
 type ShowInteger = (value: bigint) => string | undefined;
@@ -54,7 +54,7 @@ export function shownAvroBytes(
   if (logicalType === 'big-decimal' && type === 'bytes') return bigDecimal(new ByteReader(bytes));
   if (logicalType === 'uuid' && isFixed(UUID_BYTES)) return uuidText(bytes);
   if (logicalType === 'duration' && isFixed(DURATION_BYTES)) return duration(new ByteReader(bytes));
-  return hex(bytes);
+  return bytes.toHex();
 }
 
 /**

@@ -21,7 +21,6 @@ import {
 } from './protobuf-wire.ts';
 import type { MessageFields, ProtobufField, ProtobufSchema } from './registry-schema-types.ts';
 import {
-  hex,
   lowFirst,
   type Shown,
   shownDouble,
@@ -227,7 +226,7 @@ class MessageReader {
   }
 
   private untyped({ wireType, bytes }: WireField): Shown {
-    return this.counted(wireType === VARINT ? unsigned(new ByteReader(bytes)) : hex(bytes));
+    return this.counted(wireType === VARINT ? unsigned(new ByteReader(bytes)) : bytes.toHex());
   }
 
   private counted(value: Shown): Shown {

@@ -1,6 +1,5 @@
 /** Times, decimals and UUIDs as text, for Avro's logical types and Protobuf's well-known types. */
 import { MalformedBytes } from '../base/byte-reader.ts';
-import { hex } from './wire.ts';
 
 /** The start of the year 1 and the end of the year 9999, in seconds since 1970. */
 const SECONDS_MIN = -62_135_596_800n;
@@ -32,7 +31,7 @@ export function decimalText(unscaled: Uint8Array, scale: number): string {
   if (unscaled.length > DECIMAL_MAX || Math.abs(scale) > DECIMAL_MAX) {
     throw new MalformedBytes('a decimal is too long');
   }
-  const value = BigInt.asIntN(unscaled.length * 8, BigInt(`0x0${hex(unscaled)}`));
+  const value = BigInt.asIntN(unscaled.length * 8, BigInt(`0x0${unscaled.toHex()}`));
   if (scale <= 0) return String(value * 10n ** BigInt(-scale));
   const text = String(value < 0n ? -value : value).padStart(scale + 1, '0');
   return `${value < 0n ? '-' : ''}${text.slice(0, -scale)}.${text.slice(-scale)}`;
@@ -41,5 +40,5 @@ export function decimalText(unscaled: Uint8Array, scale: number): string {
 export const UUID_BYTES = 16;
 
 export function uuidText(bytes: Uint8Array): string {
-  return hex(bytes).replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
+  return bytes.toHex().replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
 }

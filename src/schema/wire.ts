@@ -78,7 +78,3 @@ export function utf8(bytes: Uint8Array): string {
     throw new MalformedBytes('a string is not UTF-8');
   }
 }
-
-export function hex(bytes: Uint8Array): string {
-  return Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
-}

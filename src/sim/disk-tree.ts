@@ -328,8 +328,7 @@ export class DirectoryNode {
    */
   clone(copies = new Map<TreeNode, TreeNode>()): DirectoryNode {
     const copyOf = (node: TreeNode): TreeNode => {
-      const copy = copies.get(node) ?? node.clone(copies);
-      copies.set(node, copy);
+      const copy = copies.getOrInsertComputed(node, () => node.clone(copies));
       return copy;
     };
     const copy = new DirectoryNode();

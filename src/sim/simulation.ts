@@ -88,7 +88,7 @@ export class Simulation {
 
   /** The skew of a node's clock. Change it during a run to make the clock jump. */
   skewOf(node: string): ClockSkew {
-    return obtain(this.skews, node, () => ({ wallMs: 0, rate: 1 }));
+    return this.skews.getOrInsertComputed(node, () => ({ wallMs: 0, rate: 1 }));
   }
 
   /**
@@ -96,12 +96,12 @@ export class Simulation {
    * when a node restarts.
    */
   random(name: string): SimRandom {
-    return obtain(this.randoms, name, () => new SimRandom(this.options.seed, name));
+    return this.randoms.getOrInsertComputed(name, () => new SimRandom(this.options.seed, name));
   }
 
   /** The same name returns the same disk, which outlives its node. */
   disk(name: string): SimDisk {
-    return obtain(this.disks, name, () => {
+    return this.disks.getOrInsertComputed(name, () => {
       const disk = new SimDisk({ seed: this.options.seed, name, timeline: this.timeline });
       disk.onOperation(({ operation, path, bytes, outcome }) => {
         this.recorded.fold(`disk ${name} ${operation} ${path} ${bytes} ${outcome}`);
@@ -258,13 +258,4 @@ export class Simulation {
       schedule: (delayUs, fire) => this.events.push(this.nowUs + delayUs, fire),
     };
   }
-}
-
-function obtain<K, V>(map: Map<K, V>, key: K, make: () => V): V {
-  let value = map.get(key);
-  if (value === undefined) {
-    value = make();
-    map.set(key, value);
-  }
-  return value;
 }

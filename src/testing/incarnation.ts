@@ -26,13 +26,13 @@ export class Incarnation {
   private readonly files = new Set<DiskFile>();
   private readonly inFlight = new Set<Promise<unknown>>();
   private readonly syncDelayMs: () => number;
-  private signalEnded!: () => void;
+  private readonly ending = Promise.withResolvers<void>();
 
   /**
    * `syncDelayMs` is called before each sync or write-through write, and returns the delay to add.
    */
   constructor({ clock: real = new NodeClock(), syncDelayMs = () => 0 }: IncarnationOptions = {}) {
-    this.over = new Promise((resolve) => (this.signalEnded = resolve));
+    this.over = this.ending.promise;
     this.syncDelayMs = syncDelayMs;
     this.clock = {
       now: () => real.now(),
@@ -51,7 +51,7 @@ export class Incarnation {
    */
   async end(): Promise<void> {
     this.lifetime.end();
-    this.signalEnded();
+    this.ending.resolve();
     for (const timer of this.timers) timer.cancel();
     this.timers.clear();
     await Promise.allSettled(this.inFlight);

@@ -16,7 +16,6 @@ import type {
   PartitionOutcome,
   RetriedRecord,
 } from './requests.ts';
-import { isWellFormed } from '../../base/well-formed-unicode.ts';
 import { plainBytes } from '../../base/bytes.ts';
 
 /**
@@ -68,7 +67,7 @@ export function groupIdText(value: Maybe<string>): string {
 }
 
 function wellFormed(value: string): string {
-  if (!isWellFormed(value)) throw new MalformedBytes('a text is not well-formed');
+  if (!value.isWellFormed()) throw new MalformedBytes('a text is not well-formed');
   return value;
 }
 

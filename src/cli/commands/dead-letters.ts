@@ -11,7 +11,6 @@ import { jsonLineOf } from '../../record/json-line.ts';
 import type { RecordView } from '../../record/iterate-records.ts';
 import { CliError } from '../cli-error.ts';
 import { addYesOption } from '../confirm.ts';
-import { base64Of } from '../consume/output-formats.ts';
 import { changeDeadLetters, checkRetry, type ChangeOptions } from '../dead-letters/change.ts';
 import { openDeadLetters } from '../dead-letters/find-topic.ts';
 import {
@@ -133,7 +132,7 @@ function registerShow(parent: Command): void {
  */
 function jsonOf(letter: DeadLetter, record: RecordView | undefined): string {
   const { source } = letter;
-  const line = record && jsonLineOf(source, { ...record, offset: source.offset }, base64Of);
+  const line = record && jsonLineOf(source, { ...record, offset: source.offset });
   return renderJson({ ...letter, record: line === undefined ? null : JSON.parse(line) });
 }
 

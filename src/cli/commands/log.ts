@@ -50,7 +50,6 @@ export function registerLog(program: Command): void {
 async function exportTopic(data: string, topic: string): Promise<number> {
   const { LogExport } = await import('../../host/files/log-export.ts');
   const { jsonLineOf } = await import('../../record/json-line.ts');
-  const { base64Of } = await import('../consume/output-formats.ts');
   const { NodeClock } = await import('../../nodejs/node-clock.ts');
   const { NodeDisk } = await import('../../nodejs/node-disk.ts');
   const { NodeRandom } = await import('../../nodejs/node-random.ts');
@@ -64,7 +63,7 @@ async function exportTopic(data: string, topic: string): Promise<number> {
     random: new NodeRandom(),
     write: async (from, records) => {
       for (const record of records) {
-        text += `${jsonLineOf(from, record, base64Of)}\n`;
+        text += `${jsonLineOf(from, record)}\n`;
         if (text.length <= CHUNK_CHARACTERS) continue;
         await writeOutput(text);
         text = '';

@@ -3,7 +3,6 @@ import type { Command } from 'commander';
 import { cancelScheduled, listScheduled } from '../../broker/admin-operations/scheduled-records.ts';
 import { COUNT_MAX } from '../../features/scheduling/validate-schedule-requests.ts';
 import { bytesField } from '../../record/json-line.ts';
-import { base64Of } from '../consume/output-formats.ts';
 import { parseInteger } from '../option-value-parsers.ts';
 import { CliError } from '../cli-error.ts';
 import { newId } from '../generate-kafka-uuid.ts';
@@ -75,7 +74,7 @@ async function printList({ total, records }: PendingList, options: FormatOption)
     due: new Date(dueMs).toISOString(),
     partition,
     key: null,
-    ...bytesField('key', key, base64Of),
+    ...bytesField('key', key),
     valueBytes,
   }));
   await printRows(options.format, COLUMNS, rows);

@@ -86,12 +86,8 @@ export function compileFormat(format: string): RecordWriter {
 
 /** Writes one JSON object per line. */
 export const writeJsonLine: RecordWriter = (out, from, record) => {
-  writeText(out, `${jsonLineOf(from, record, base64Of)}\n`);
+  writeText(out, `${jsonLineOf(from, record)}\n`);
 };
-
-export function base64Of({ buffer, byteOffset, length }: Uint8Array): string {
-  return Buffer.from(buffer, byteOffset, length).toString('base64');
-}
 
 /** Writes `a=1,b=2`, like kcat. */
 function writeHeaders(out: ByteWriter, _from: TopicPartition, record: RecordView): void {

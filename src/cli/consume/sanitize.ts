@@ -6,7 +6,6 @@
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import { jsonLineOf } from '../../record/json-line.ts';
 import {
-  base64Of,
   type ConsumedRecord,
   writeJsonLine,
   writeText,
@@ -35,7 +34,7 @@ function writeHarmlessJson(
 ): void {
   // Escape the control characters U+007F to U+009F here, because JSON escapes only those below
   // U+0020.
-  const line = jsonLineOf(from, record, base64Of).replace(
+  const line = jsonLineOf(from, record).replace(
     /[\u007f-\u009f]/g,
     (control) => `\\u00${control.charCodeAt(0).toString(16)}`,
   );

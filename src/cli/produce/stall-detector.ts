@@ -39,7 +39,7 @@ export class StallDetector {
   readonly givenUp: Promise<never>;
   private readonly options: StallDetectorOptions;
   private readonly timer: NodeJS.Timeout;
-  private giveUp: (error: Error) => void = () => undefined;
+  private readonly failure = Promise.withResolvers<never>();
   private settled = 0;
   private progressMs = performance.now();
   private interruptedMs: number | undefined;
@@ -47,7 +47,7 @@ export class StallDetector {
 
   constructor(options: StallDetectorOptions) {
     this.options = options;
-    this.givenUp = new Promise((_, reject) => (this.giveUp = reject));
+    this.givenUp = this.failure.promise;
     // Avoid an unhandled rejection if the run has already finished.
     this.givenUp.catch(() => undefined);
     this.timer = setInterval(() => this.check(performance.now()), CHECK_INTERVAL_MS);
@@ -68,7 +68,7 @@ export class StallDetector {
     if (interrupted.aborted) {
       this.interruptedMs ??= nowMs;
       const lastMs = Math.min(waitedMs, nowMs - this.interruptedMs);
-      if (lastMs >= LAST_BATCH_MS_MAX) this.giveUp(this.notAcknowledged());
+      if (lastMs >= LAST_BATCH_MS_MAX) this.failure.reject(this.notAcknowledged());
     } else if (waitedMs >= this.noticeAtMs) {
       this.noticeAtMs = waitedMs + NOTICE_AGAIN_MS;
       this.notice(waitedMs);

@@ -27,7 +27,6 @@ import {
   isRetriable,
   retry,
   RETRIES,
-  throwIfAborted,
   unlessAborted,
   type RetrySettings,
 } from '../retry.ts';
@@ -235,7 +234,7 @@ export class Cluster {
       // Close the new connection if the application called `disconnect` in the meantime. Do not use
       // `this.lifetime` for this check, because it might already belong to a later `connect` call.
       if (lifetime.signal.aborted) void connection.close();
-      throwIfAborted(lifetime.signal);
+      lifetime.signal.throwIfAborted();
       this.routes = this.createRoutes(lifetime.signal);
       this.adopt(connection);
     } catch (error) {

@@ -122,7 +122,7 @@ export class BrokerClient implements api.BrokerApi {
   private drainingMs: number | undefined;
   private serverHello: ServerHello | undefined;
   private closeReason: string | undefined;
-  private announceClosed: (reason: string) => void = () => {};
+  private readonly closure = Promise.withResolvers<string>();
 
   constructor(connection: Connection, clock: Clock, options: BrokerClientOptions) {
     this.connection = connection;
@@ -146,7 +146,7 @@ export class BrokerClient implements api.BrokerApi {
       watch: (watch) => this.send('watch', { watch }, options.requestTimeoutMs),
       unwatch: (watch) => this.call('unwatch', { unwatch: { watch } }),
     });
-    this.closed = new Promise((resolve) => (this.announceClosed = resolve));
+    this.closed = this.closure.promise;
     this.gone = new Promise((resolve) => {
       connection.handle({
         frame: (frame) => this.receive(frame),
@@ -539,7 +539,7 @@ export class BrokerClient implements api.BrokerApi {
     this.fetches.stop();
     this.subscriptions.endAll(lost(reason));
     this.views.endAll(lost(reason));
-    this.announceClosed(reason);
+    this.closure.resolve(reason);
   }
 }
 

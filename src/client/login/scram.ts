@@ -26,8 +26,6 @@ interface Subtle {
 
 interface Globals {
   readonly crypto?: { readonly subtle?: Subtle; getRandomValues(bytes: Uint8Array): Uint8Array };
-  btoa(text: string): string;
-  atob(text: string): string;
 }
 
 const globals = globalThis as unknown as Globals;
@@ -86,15 +84,15 @@ export async function* scram(
   const signature = await hmac(storedKey, all);
   const proof = clientKey.map((byte, at) => byte ^ signature[at]!);
   const serverFinal = fieldsOf(
-    decoder.decode(yield encoder.encode(`${last},p=${toBase64(proof)}`)),
+    decoder.decode(yield encoder.encode(`${last},p=${proof.toBase64()}`)),
   );
-  if (serverFinal['v'] !== toBase64(await hmac(await hmac(key, 'Server Key'), all))) {
+  if (serverFinal['v'] !== (await hmac(await hmac(key, 'Server Key'), all)).toBase64()) {
     throw refused('The broker sent an invalid SCRAM signature; it may be an impostor.');
   }
 }
 
 function randomNonce(): string {
-  return toBase64(globals.crypto!.getRandomValues(new Uint8Array(NONCE_BYTES)));
+  return globals.crypto!.getRandomValues(new Uint8Array(NONCE_BYTES)).toBase64();
 }
 
 /** Parses a SCRAM message such as `r=...,s=...,i=...` into its fields. */
@@ -102,13 +100,9 @@ function fieldsOf(message: string): Partial<Record<string, string>> {
   return Object.fromEntries(message.split(',').map((field) => [field[0]!, field.slice(2)]));
 }
 
-function toBase64(bytes: Uint8Array): string {
-  return globals.btoa(String.fromCharCode(...bytes));
-}
-
 function fromBase64(text: string): Uint8Array {
   try {
-    return Uint8Array.from(globals.atob(text), (character) => character.charCodeAt(0));
+    return Uint8Array.fromBase64(text);
   } catch {
     throw refused('The broker sent an invalid SCRAM message.');
   }

@@ -4,8 +4,6 @@
  */
 import { type Grant, GRANTS_CLAIM } from '../../model/principal.ts';
 
-declare function atob(text: string): string;
-
 export interface TokenClaims {
   readonly subject: unknown;
   /** Undefined if the token has all permissions of its user. */
@@ -15,8 +13,7 @@ export interface TokenClaims {
 /** Returns undefined for a token that is malformed, which the broker will reject. */
 export function claimsOf(token = ''): TokenClaims | undefined {
   try {
-    const payload = atob(token.split('.')[1]!.replaceAll('-', '+').replaceAll('_', '/'));
-    const bytes = Uint8Array.from(payload, (character) => character.charCodeAt(0));
+    const bytes = Uint8Array.fromBase64(token.split('.')[1]!, { alphabet: 'base64url' });
     const claims = JSON.parse(new TextDecoder().decode(bytes)) as Record<string, unknown>;
     const name = Object.keys(claims).find((one) => one.endsWith(GRANTS_CLAIM));
     const grants = name ? ((parsed(claims[name]) as unknown[]).map(parsed) as Grant[]) : undefined;

@@ -1,5 +1,4 @@
 /** Converts the application's messages to records for the batch builder. */
-import { isWellFormed } from '../../base/well-formed-unicode.ts';
 import type { NewRecord } from '../../record/batch-builder.ts';
 import type { RecordHeader } from '../../record/record-cursor.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
@@ -29,7 +28,7 @@ export function encodeKey(key: BytesLike): Uint8Array {
 
 /** UTF-8 would replace a lone surrogate with U+FFFD. */
 function wellFormed<T>(value: T): T {
-  if (typeof value !== 'string' || isWellFormed(value)) return value;
+  if (typeof value !== 'string' || value.isWellFormed()) return value;
   throw new KafkaJSNonRetriableError('A key, value or header has a lone surrogate.');
 }
 

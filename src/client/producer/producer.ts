@@ -220,7 +220,7 @@ class FlotillaProducer {
 
   newId(): string {
     const bytes = this.parts.cluster.options.platform.random.bytes(16);
-    return Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
+    return bytes.toHex();
   }
 
   private checkState(): void {

@@ -12,7 +12,7 @@ import { protocolError } from '../error-mapping.ts';
 import { compressBatch, decompressBatch } from '../codecs/batch-compression.ts';
 import { KafkaJSNonRetriableError, KafkaJSStaleTopicMetadataAssignment } from '../errors.ts';
 import { wholeNumber } from '../parse-numbers.ts';
-import { isRetriable, pauseBefore, retry, throwIfAborted, unlessAborted } from '../retry.ts';
+import { isRetriable, pauseBefore, retry, unlessAborted } from '../retry.ts';
 import type { Message, PartitionMetadata, RecordMetadata } from '../types/producer.ts';
 import { bytesMaxOf } from './batch-queue.ts';
 import { expired, isTransient, timedOut } from './classify-error.ts';
@@ -164,7 +164,7 @@ export class RecordSender implements DeliveryOwner {
     const { topic, messages } = sending;
     if (messages.length === 0) return Promise.resolve([]);
     try {
-      throwIfAborted(signal);
+      signal?.throwIfAborted();
       const isPlain = messages.length === 1 && signal === undefined && !sending.options.isTraced;
       const single = isPlain ? this.sendSingle(sending) : undefined;
       if (single !== undefined) return single;
@@ -273,7 +273,7 @@ export class RecordSender implements DeliveryOwner {
       assignment = this.assign(sending, partitions);
     }
     if (!isKnown(assignment, partitions)) throw unknownPartitions(topic, assignment, partitions);
-    throwIfAborted(this.lifetime.signal);
+    this.lifetime.signal.throwIfAborted();
     return this.dispatch(sending, assignment);
   }
 

@@ -5,7 +5,7 @@
  */
 import type { Clock } from '../../platform/clock.ts';
 import { type Deferred, deferred } from '../deferred.ts';
-import { throwIfAborted, unlessAborted } from '../retry.ts';
+import { unlessAborted } from '../retry.ts';
 import type { PartitionMetadata } from '../types/producer.ts';
 import type { PendingSend } from './pending-send.ts';
 import type { SendBuffer } from './send-buffer.ts';
@@ -116,7 +116,7 @@ export class TopicSendQueue<Sending extends Queued> {
   private async send(one: Waiting<Sending>, partitions: PartitionMetadata[]): Promise<void> {
     const { sending, signal, outcome } = one;
     try {
-      throwIfAborted(signal);
+      signal?.throwIfAborted();
       outcome.resolve(await this.options.dispatch(sending, partitions));
     } catch (error) {
       this.options.buffer.release(sending.bytes);

@@ -5,7 +5,7 @@ import { newTokenOwner, type ClientContext } from '../client-context.ts';
 import { deferred } from '../deferred.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 import type { Resource } from '../lifecycle.ts';
-import { throwIfAborted, unlessAborted } from '../retry.ts';
+import { unlessAborted } from '../retry.ts';
 import { isPromise, type MaybePromise } from '../topic/maybe-promise.ts';
 import type { ReadOptions, ReadRecord, ReadStart } from '../types/topic-reader.ts';
 import { closedError, TopicReader } from './topic-reader.ts';
@@ -77,7 +77,7 @@ export function readRecords<Item = ReadRecord>(
             if (!reader.allows(key)) continue;
           }
           yield item;
-          throwIfAborted(lifetime.signal);
+          lifetime.signal.throwIfAborted();
         }
       }
       started.resolve();

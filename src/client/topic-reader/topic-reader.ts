@@ -29,7 +29,7 @@ import type { LoginListener } from '../login/authenticator.ts';
 import { isLoginRejected } from '../login/is-authentication-error.ts';
 import { type Session, SessionEnded } from '../login/sasl-exchange.ts';
 import { claimsOf, type TokenClaims } from '../login/token-claims.ts';
-import { pauseBefore, throwIfAborted, unlessAborted } from '../retry.ts';
+import { pauseBefore, unlessAborted } from '../retry.ts';
 import type { Logger } from '../types/config.ts';
 import { GAP_ADVICE, listerOf, outOfRange, type Span, spanOf } from './offset-range.ts';
 import { watchTransactions } from './open-transactions.ts';
@@ -385,7 +385,7 @@ export class TopicReader {
   ): AsyncGenerator<KafkaBatch | 'current', void, undefined> {
     let isCurrent = !this.wanted.marksNow;
     for (;;) {
-      throwIfAborted(signal);
+      signal?.throwIfAborted();
       if (this.failure) throw this.failure;
       if (!isCurrent && this.behind.size === 0) {
         isCurrent = true;

@@ -10,7 +10,7 @@ import { type Deferred, deferred } from '../deferred.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 import type { Resource } from '../lifecycle.ts';
 import { encodeKey } from '../producer/encode-message.ts';
-import { throwIfAborted, unlessAborted } from '../retry.ts';
+import { unlessAborted } from '../retry.ts';
 import type { Bytes, BytesLike } from '../types/bytes.ts';
 import type { KafkaMessage } from '../types/consumer.ts';
 import type { Table, TableChange, TableOptions } from '../types/topic-reader.ts';
@@ -227,7 +227,7 @@ export class TopicTable<Value = Bytes> implements Table<Value> {
     const { signal } = load.lifetime;
     const { keys } = this.wanted;
     for await (const batch of load.reader.batches(signal)) {
-      throwIfAborted(signal);
+      signal?.throwIfAborted();
       if (batch === 'current') {
         this.publish(rows);
         load.caughtUp.resolve();

@@ -5,7 +5,7 @@
  */
 import { type Deferred, deferred } from '../deferred.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
-import { throwIfAborted, unlessAborted } from '../retry.ts';
+import { unlessAborted } from '../retry.ts';
 import { TypedConsumer, type TypedConsumerParts } from './typed-consumer.ts';
 import type { ConsumedRecord, ConsumeOptions, TopicLoop } from './types.ts';
 
@@ -102,7 +102,7 @@ export class ConsumeLoop<Value> implements TopicLoop<Value, ConsumedRecord<Value
       // The body has outlasted a rebalance, and the consumer has moved on to its new partitions.
       return unlessAborted((this.requested ??= deferred()).promise, ending).then(async () => {
         await heartbeat();
-        throwIfAborted(ending);
+        ending.throwIfAborted();
         return this.offer(value, heartbeat, ending);
       });
     }

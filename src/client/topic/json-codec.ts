@@ -5,11 +5,6 @@ import { type Field, hasOwnProperty, tagOf } from './fields.ts';
 import { isLarge, isReadAsBigInt, LargeIntegers } from './large-integers.ts';
 
 const strictUtf8 = new TextDecoder('utf-8', { fatal: true });
-/** Node 20 and older browsers lack these. */
-const { rawJSON, isRawJSON } = JSON as {
-  rawJSON?: (source: string) => unknown;
-  isRawJSON?: (value: unknown) => boolean;
-};
 
 /** How the bigints of a value are written for a schema, which may convert a string back. */
 export interface BigInts {
@@ -47,9 +42,8 @@ export function parseJson(text: string): unknown {
 export function decodeJsonExactly(text: string): unknown {
   const parsed = JSON.parse(text) as unknown;
   if (JSON.stringify(parsed) === text) return parsed;
-  if (rawJSON === undefined) return LargeIntegers.in(text, parsed)?.forSchema() ?? parsed;
   return JSON.parse(text, (_, value: unknown, { source }: { source?: string } = {}) =>
-    source === undefined || source === JSON.stringify(value) ? value : rawJSON(source),
+    source === undefined || source === JSON.stringify(value) ? value : JSON.rawJSON(source),
   );
 }
 
@@ -86,7 +80,8 @@ function print(json: unknown, bigInts: BigInts | undefined): string {
     return bigInts && !bigInts.unquoted.includes(json) ? `"${json}"` : String(json);
   }
   if (typeof json === 'number' && !bigInts && isLarge(json)) return json.toExponential();
-  if (typeof json !== 'object' || json === null || isRawJSON?.(json)) return JSON.stringify(json);
+  if (typeof json !== 'object' || json === null || JSON.isRawJSON(json))
+    return JSON.stringify(json);
   const isArray = Array.isArray(json);
   const parts = [];
   for (const key of isArray ? json.keys() : Object.keys(json)) {

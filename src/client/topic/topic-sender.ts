@@ -13,7 +13,7 @@ import {
 } from '../errors.ts';
 import type { Resource } from '../lifecycle.ts';
 import { throwWithCallers } from '../producer/send-errors.ts';
-import { throwIfAborted, unlessAborted } from '../retry.ts';
+import { unlessAborted } from '../retry.ts';
 import type { Message, Producer } from '../types/producer.ts';
 import { isPromise, type MaybePromise } from './maybe-promise.ts';
 import type { SharedProducer } from './shared-producers.ts';
@@ -171,8 +171,8 @@ export class TopicSender {
       throw failure ?? new KafkaJSNumberOfRetriesExceeded(cause, { retryCount: 0, retryTime: 0 });
     };
     for (;;) {
-      throwIfAborted(signal);
-      throwIfAborted(this.lifetime.signal);
+      signal?.throwIfAborted();
+      this.lifetime.signal.throwIfAborted();
       if (connectMsMax === undefined) return shared.connect();
       try {
         return await withTimeout(clock, deadlineMs - clock.monotonic(), shared.connect(), timedOut);

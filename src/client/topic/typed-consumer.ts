@@ -21,7 +21,7 @@ import type { Resource } from '../lifecycle.ts';
 import { checkBoolean, checkOptions, RUN_BATCH } from '../options/topic.ts';
 import { STOP } from '../options/queue.ts';
 import { optionalDuration, wholeNumber } from '../parse-numbers.ts';
-import { isRetriable, throwIfAborted, unlessAborted } from '../retry.ts';
+import { isRetriable, unlessAborted } from '../retry.ts';
 import type { CloseOptions, Logger } from '../types/config.ts';
 import type { AttemptPayload, RetryLater } from '../types/consumer.ts';
 import { BatchHandler, type BatchHandlerOptions } from './batch-handler.ts';
@@ -239,7 +239,7 @@ export class TypedConsumer<Value> implements TopicConsumer<Value> {
     this.ended.reopen();
     try {
       if (signal) run.unlisten = onAbort(signal, () => void this.end(run));
-      throwIfAborted(run.ending.signal);
+      run.ending.signal.throwIfAborted();
       this.parts.client.lifecycle.add(this.resource);
       await before?.stopped;
       await this.join(run, handlers);
@@ -254,11 +254,11 @@ export class TypedConsumer<Value> implements TopicConsumer<Value> {
     const { core, retryLater, deadLetters, startAt, fromBeginning } = this;
     const { signal } = run.ending;
     await this.context.cluster.untilReachable(async () => {
-      throwIfAborted(signal);
+      signal?.throwIfAborted();
       await unlessAborted(core.connect(), signal);
       await core.subscribe({ topics: [this.parts.format.topic], fromBeginning });
     });
-    throwIfAborted(signal);
+    signal?.throwIfAborted();
     const started = deferred<void>();
     const topicRun: TopicRun = {
       deadLetters,

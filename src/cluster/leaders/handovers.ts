@@ -18,8 +18,7 @@ export class Handovers {
   constructor(table: LeadershipTable, clock: Clock, waitMsMax: number) {
     table.onHandover((key) => {
       this.pending.get(key)?.end();
-      let resolve!: Handover['end'];
-      const next = new Promise<void>((settle) => (resolve = settle));
+      const { promise: next, resolve } = Promise.withResolvers<void>();
       const end = (): void => {
         timer.cancel();
         this.pending.delete(key);

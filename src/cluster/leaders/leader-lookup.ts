@@ -55,8 +55,7 @@ export class LeaderLookup {
       );
     }
     const key = partitionKey(id);
-    const waiting = this.waiting.get(key) ?? new Set();
-    this.waiting.set(key, waiting);
+    const waiting = this.waiting.getOrInsertComputed(key, () => new Set());
     this.waitingCount += 1;
     return new Promise((resolve, reject) => {
       const done = (leader: NodeId | undefined): void => {

@@ -60,11 +60,7 @@ export class PartitionPlacements {
         )
       );
     }
-    let placements = this.known.get(topic);
-    if (placements === undefined) {
-      placements = placementsOf(topic);
-      this.known.set(topic, placements);
-    }
+    const placements = this.known.getOrInsertComputed(topic, () => placementsOf(topic));
     const placement = placements[tp.partition];
     if (placement === undefined) {
       throw (

@@ -146,8 +146,7 @@ export class QuorumReconciler {
       return false;
     }
     const nowMs = clock.monotonic();
-    const sinceMs = this.awaySinceMs.get(broker) ?? nowMs;
-    this.awaySinceMs.set(broker, sinceMs);
+    const sinceMs = this.awaySinceMs.getOrInsert(broker, nowMs);
     return nowMs - sinceMs >= LOST_MS;
   }
 }

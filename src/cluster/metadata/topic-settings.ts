@@ -195,11 +195,7 @@ export class TopicSettings {
   private of(topicId: Uuid): Effective {
     const topic = this.metadata.image.topicById(topicId);
     if (topic === undefined) throw unknownTopic(this.metadata.image, topicId);
-    let effective = this.known.get(topic);
-    if (effective === undefined) {
-      effective = this.compute(topic);
-      this.known.set(topic, effective);
-    }
+    const effective = this.known.getOrInsertComputed(topic, () => this.compute(topic));
     return effective;
   }
 

@@ -59,11 +59,7 @@ export class AssignedPartitions {
   }
 
   private of(topic: Topic): ReadonlyMap<PartitionKey, PartitionSpec> {
-    let specs = this.known.get(topic);
-    if (specs === undefined) {
-      specs = this.compute(topic);
-      this.known.set(topic, specs);
-    }
+    const specs = this.known.getOrInsertComputed(topic, () => this.compute(topic));
     return specs;
   }
 

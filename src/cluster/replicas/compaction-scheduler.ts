@@ -190,11 +190,13 @@ export class CompactionScheduler {
 
   private watch(replica: Replica, nowMs: number): Known {
     const end = replica.log.lastPosition;
-    let known = this.known.get(replica);
-    if (known === undefined) {
-      known = { end, sinceMs: nowMs, pausesUntilMs: 0, obstacle: undefined, isHalfDone: false };
-      this.known.set(replica, known);
-    }
+    const known = this.known.getOrInsertComputed(replica, () => ({
+      end,
+      sinceMs: nowMs,
+      pausesUntilMs: 0,
+      obstacle: undefined,
+      isHalfDone: false,
+    }));
     if (!isSamePosition(known.end, end)) known.sinceMs = nowMs;
     known.end = end;
     return known;

@@ -29,9 +29,7 @@ export function passwordBlocker(): BlockedReason | undefined {
 
 export function suggestedPassword(): string {
   const bytes = crypto.getRandomValues(new Uint8Array(SUGGESTED_BYTES));
-  return btoa(String.fromCharCode(...bytes))
-    .replaceAll('+', '-')
-    .replaceAll('/', '_');
+  return bytes.toBase64({ alphabet: 'base64url' });
 }
 
 /** Derives one credential per mechanism, like `flotilla user add`. */

@@ -1,4 +1,4 @@
-import { groupBy, type MapBroker, type MapRow } from './partition-leadership-rows.ts';
+import { type MapBroker, type MapRow } from './partition-leadership-rows.ts';
 
 /** How far a broker may be from an even share: this fraction of it, or one partition. */
 const TOLERANCE = 0.1;
@@ -23,7 +23,7 @@ export function balanceOf(
   brokers: readonly MapBroker[],
 ): Balance | undefined {
   const led = rows.filter(({ leader }) => leader !== null);
-  const byLeader = groupBy(led, ({ leader }) => leader);
+  const byLeader = Map.groupBy(led, ({ leader }) => leader);
   const counts = brokers
     .filter(({ status }) => status === undefined)
     .map(({ id }) => ({ id, leads: byLeader.get(id)?.length ?? 0 }))

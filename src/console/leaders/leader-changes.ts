@@ -1,4 +1,4 @@
-import { groupBy, nameOf, type MapRow } from './partition-leadership-rows.ts';
+import { nameOf, type MapRow } from './partition-leadership-rows.ts';
 
 /** How long the map marks a partition after its leader has changed. */
 export const RECENT_MS = 60_000;
@@ -56,7 +56,7 @@ export class LeaderChanges {
  */
 export function groupChanges(changes: Changes): LeaderChange[][] {
   const latestFirst = [...changes.values()].toSorted((a, b) => b.atMs - a.atMs);
-  const groups = groupBy(latestFirst, ({ from, to }) => `${from} ${to}`);
+  const groups = Map.groupBy(latestFirst, ({ from, to }) => `${from} ${to}`);
   return Array.from(groups.values(), (group) =>
     group.filter(({ atMs }) => group[0]!.atMs - atMs < RECENT_MS),
   );

@@ -12,7 +12,7 @@ import { useWidth } from '../raft-diagram/use-element-width.ts';
 import { href, setParameter } from '../router.ts';
 import { balanceOf } from './balance.ts';
 import type { Changes } from './leader-changes.ts';
-import { groupBy, isIn, nameOf, type MapBroker, type MapRow } from './partition-leadership-rows.ts';
+import { isIn, nameOf, type MapBroker, type MapRow } from './partition-leadership-rows.ts';
 
 const TOPICS_AT_FIRST = 12;
 const TOPICS_STEP = 50;
@@ -132,7 +132,7 @@ function markOf(row: MapRow, recent: Changes): Mark {
 
 /** Lists the topics that most need attention, then the largest, and keeps them in their order. */
 function chooseTopics(rows: readonly MapRow[], recent: Changes, topicsMax: number) {
-  const topics = [...groupBy(rows, ({ topic }) => topic).values()];
+  const topics = [...Map.groupBy(rows, ({ topic }) => topic).values()];
   const ranked = topics
     .map((topic) => ({
       topic,
@@ -152,7 +152,7 @@ function chooseTopics(rows: readonly MapRow[], recent: Changes, topicsMax: numbe
 /** The number of partitions in the fullest column. */
 function mostLed(rows: readonly MapRow[]): number {
   return Math.max(
-    ...Array.from(groupBy(rows, ({ leader }) => leader).values(), (led) => led.length),
+    ...Array.from(Map.groupBy(rows, ({ leader }) => leader).values(), (led) => led.length),
   );
 }
 
@@ -180,7 +180,7 @@ function Totals({
   recent,
   columns,
 }: MatrixProps & { readonly columns: readonly Column[] }) {
-  const byLeader = groupBy(rows, ({ leader }) => leader);
+  const byLeader = Map.groupBy(rows, ({ leader }) => leader);
   const evenShare = balanceOf(rows, brokers)?.evenShare;
   const scale = Math.max(1.25 * (evenShare ?? 0), mostLed(rows));
   return (
@@ -229,7 +229,7 @@ interface CellsProps {
 }
 
 function Cells({ rows, columns, recent, scale, isNumbered }: CellsProps) {
-  const byLeader = groupBy(rows, ({ leader }) => leader);
+  const byLeader = Map.groupBy(rows, ({ leader }) => leader);
   return (
     <>
       {columns.map((column) => {
@@ -279,7 +279,7 @@ function Bar({
   readonly scale: number;
   readonly recent: Changes;
 }) {
-  const byMark = groupBy(rows, (row) => markOf(row, recent));
+  const byMark = Map.groupBy(rows, (row) => markOf(row, recent));
   const marks = MARK_ORDER.toReversed().filter((mark) => byMark.has(mark));
   const label = marks
     .map((mark) => `${MARKS[mark]}: ${count(byMark.get(mark)!.length)}`)

@@ -109,14 +109,3 @@ export function brokersOf(
 export function nameOf({ topic, partition }: MapRow): string {
   return `${topic}/${partition}`;
 }
-
-/** Groups rows by a key, in the order in which the keys first appear. */
-export function groupBy<Row, Key>(rows: Iterable<Row>, keyOf: (row: Row) => Key): Map<Key, Row[]> {
-  const groups = new Map<Key, Row[]>();
-  for (const row of rows) {
-    const key = keyOf(row);
-    if (!groups.has(key)) groups.set(key, []);
-    groups.get(key)!.push(row);
-  }
-  return groups;
-}

@@ -61,7 +61,7 @@ function valueFrom(format: ValueFormat, value: string): Uint8Array | string | nu
 
 function bytesFrom(field: 'key' | 'value', base64: string): Uint8Array {
   try {
-    return Uint8Array.from(atob(base64), (character) => character.charCodeAt(0));
+    return Uint8Array.fromBase64(base64);
   } catch {
     throw new FieldError(field, 'This is not Base64.');
   }

@@ -28,7 +28,7 @@ export function draftOf(record: Draft['record']): Draft {
     kept: headers.filter((_, at) => lines[at] === undefined),
     fields: {
       ...(keyText === undefined
-        ? { key: base64Of(key!), keyFormat: 'base64' as const }
+        ? { key: key!.toBase64(), keyFormat: 'base64' as const }
         : { key: keyText }),
       ...valueOf(record.value),
       headers: lines.filter((line) => line !== undefined).join('\n'),
@@ -67,7 +67,7 @@ function valueOf(value: Uint8Array | null): Pick<MessageFields, 'format' | 'valu
   if (value === null) return { format: 'null', value: '' };
   if (value.length > EDITED_BYTES_MAX) return { format: 'same', value: '' };
   const [view] = contentOf(value).views;
-  if (view === 'hex') return { format: 'base64', value: base64Of(value) };
+  if (view === 'hex') return { format: 'base64', value: value.toBase64() };
   return { format: view!, value: textOf(value)! };
 }
 
@@ -89,10 +89,4 @@ function lineOfHeader({ key, value }: RecordHeader): string | undefined {
   const text = value === null ? undefined : lineOf(value);
   const isPlain = /^[^\s:](?:[^\r\n:]*[^\s:])?$/.test(key) && text?.trim() === text;
   return isPlain && text !== undefined ? `${key}: ${text}` : undefined;
-}
-
-function base64Of(bytes: Uint8Array): string {
-  let binary = '';
-  for (const byte of bytes) binary += String.fromCharCode(byte);
-  return btoa(binary);
 }

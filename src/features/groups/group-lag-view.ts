@@ -104,8 +104,7 @@ export class GroupLagView {
       threshold = found.at(-1)!.records;
     };
     const examine = (position: Position): void => {
-      let ends = endsByTopic.get(position.topic);
-      if (ends === undefined) endsByTopic.set(position.topic, (ends = []));
+      const ends = endsByTopic.getOrInsertComputed(position.topic, () => []);
       // If the group has no committed offset, count its lag from the log start offset. The broker
       // cannot know whether the client started at the earliest or the latest offset.
       const offset = position.offset ?? endOf(position, 'earliest');

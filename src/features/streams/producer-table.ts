@@ -32,8 +32,10 @@ export class ProducerTable {
   }
 
   set(createOffset: number, { id, epoch, seq }: StreamProducer): void {
-    const stream = this.streams.get(createOffset) ?? { positions: new Map(), sizeBytes: 0 };
-    this.streams.set(createOffset, stream);
+    const stream = this.streams.getOrInsertComputed(createOffset, () => ({
+      positions: new Map(),
+      sizeBytes: 0,
+    }));
     if (!stream.positions.has(id)) {
       stream.sizeBytes += PRODUCER_BYTES + id.length;
       this.sizeBytes += PRODUCER_BYTES + id.length;

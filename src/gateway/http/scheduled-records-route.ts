@@ -25,5 +25,5 @@ export const SCHEDULED_ROUTE = {
 } as const satisfies NamedRoute;
 
 function keyFieldsOf(key: Uint8Array | null): { key: string | null; keyBase64?: string } {
-  return { key: null, ...bytesField('key', key, (bytes) => Buffer.from(bytes).toString('base64')) };
+  return { key: null, ...bytesField('key', key) };
 }

@@ -201,11 +201,12 @@ function notify(
   topic: KeptTopic,
   reported: Map<KeptTopic, ResponseTopic>,
 ): ResponseTopic['partitions'] {
-  let response = reported.get(topic);
-  if (response === undefined) {
-    response = { topic: topic.topic, topicId: topic.topicId, name: topic.name, partitions: [] };
-    reported.set(topic, response);
-  }
+  const response = reported.getOrInsertComputed(topic, () => ({
+    topic: topic.topic,
+    topicId: topic.topicId,
+    name: topic.name,
+    partitions: [],
+  }));
   return response.partitions;
 }
 

@@ -88,14 +88,13 @@ export class RetriedRequests {
   write(request: ProduceRequest): Promise<ProduceReceipt> {
     const name = showTopicPartition(request);
     const leader = this.modules.leaderOf(request);
-    const queue = this.queues.get(name) ?? {
+    const queue = this.queues.getOrInsertComputed(name, () => ({
       name,
       writes: [],
       inFlight: 0,
       leader,
       hasRetryFailed: false,
-    };
-    this.queues.set(name, queue);
+    }));
     const mustHold = queue.writes.length > queue.inFlight || mayOvertake(queue, request, leader);
     return new Promise((resolve, reject) => {
       const header = request.records.slice(0, BATCH_HEADER_BYTES);

@@ -11,8 +11,7 @@ export class ElectionSafety extends Checker {
 
   elected(partition: string, term: number, broker: number): void {
     this.countCheck();
-    let ofTerm = this.leaders.get(partition);
-    if (ofTerm === undefined) this.leaders.set(partition, (ofTerm = new Map()));
+    const ofTerm = this.leaders.getOrInsertComputed(partition, () => new Map());
     const known = ofTerm.get(term);
     if (known !== undefined && known !== broker) {
       this.broken(`${known} and ${broker} lead term ${term} of ${partition}`);

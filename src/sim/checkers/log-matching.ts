@@ -41,10 +41,8 @@ export class LogMatching extends Checker {
   appended(partition: string, entry: NamedEntry): void {
     this.countCheck();
     if (entry.isGap) return this.checkGap(partition, entry);
-    let terms = this.partitions.get(partition);
-    if (terms === undefined) this.partitions.set(partition, (terms = new Map()));
-    let ends = terms.get(entry.term);
-    if (ends === undefined) terms.set(entry.term, (ends = new Map()));
+    const terms = this.partitions.getOrInsertComputed(partition, () => new Map());
+    const ends = terms.getOrInsertComputed(entry.term, () => new Map());
     const key = keyOf(entry.end);
     const known = ends.get(key);
     if (known === undefined) {

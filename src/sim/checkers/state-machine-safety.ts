@@ -19,8 +19,7 @@ export class StateMachineSafety extends Checker {
 
   committed(partition: string, broker: number, log: LogView): void {
     this.countCheck();
-    let known = this.partitions.get(partition);
-    if (known === undefined) this.partitions.set(partition, (known = new CommittedRuns()));
+    const known = this.partitions.getOrInsertComputed(partition, () => new CommittedRuns());
     if (isBefore(known.end, log.base.position)) {
       this.broken(
         `${partition} of ${broker} begins at ${showPosition(log.base.position)}, and nobody committed that`,

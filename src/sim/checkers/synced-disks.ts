@@ -59,15 +59,15 @@ export class SyncedDisks {
   }
 
   private journalOf(disk: SimDisk): SyncedJournal {
-    let journal = this.journals.get(disk);
-    if (journal === undefined) {
-      journal = new SyncedJournal({
-        disk,
-        directory: `${this.options.data}/${JOURNAL}`,
-        parsed: (key, entry) => this.options.matching.appended(key, entry),
-      });
-      this.journals.set(disk, journal);
-    }
+    const journal = this.journals.getOrInsertComputed(
+      disk,
+      () =>
+        new SyncedJournal({
+          disk,
+          directory: `${this.options.data}/${JOURNAL}`,
+          parsed: (key, entry) => this.options.matching.appended(key, entry),
+        }),
+    );
     return journal;
   }
 }

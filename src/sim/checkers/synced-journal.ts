@@ -102,8 +102,7 @@ export class SyncedJournal {
 
   private take(item: JournalItem): void {
     const key = keyOf(item.identity);
-    let entries = this.parts.get(key);
-    if (entries === undefined) this.parts.set(key, (entries = []));
+    const entries = this.parts.getOrInsertComputed(key, () => []);
     const to = item.kind === 'cut' ? item.to : item.entries[0]!.prev;
     cutSynced(entries, to);
     if (item.kind === 'cut') return;

@@ -53,11 +53,10 @@ export class GroupRecorder implements SwarmObserver {
   }
 
   private groupOf({ key, options }: Replica): RecordedGroup {
-    let group = this.groups.get(key);
-    if (group === undefined) {
-      group = new RecordedGroup(key, options.name, () => this.simulation.now);
-      this.groups.set(key, group);
-    }
+    const group = this.groups.getOrInsertComputed(
+      key,
+      () => new RecordedGroup(key, options.name, () => this.simulation.now),
+    );
     return group;
   }
 

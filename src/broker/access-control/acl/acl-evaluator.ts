@@ -111,11 +111,11 @@ export class AclEvaluator {
   }
 
   private of(resource: AclResource): OfResource {
-    let some = this.byResource.get(resource);
-    if (some === undefined) {
-      some = { literal: new Map(), prefixed: [], remembered: new Map() };
-      this.byResource.set(resource, some);
-    }
+    const some = this.byResource.getOrInsertComputed(resource, () => ({
+      literal: new Map(),
+      prefixed: [],
+      remembered: new Map(),
+    }));
     return some;
   }
 }

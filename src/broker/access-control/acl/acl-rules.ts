@@ -45,11 +45,7 @@ export class AclRules {
 
   of(client: Client): AclEvaluator {
     this.refresh();
-    let rules = this.ofPrincipals.get(client);
-    if (rules === undefined) {
-      rules = this.find(client);
-      this.ofPrincipals.set(client, rules);
-    }
+    const rules = this.ofPrincipals.getOrInsertComputed(client, () => this.find(client));
     return rules;
   }
 

@@ -71,8 +71,7 @@ export function secretOf(image: Entries): Uint8Array | undefined {
 export function byUser({ set, removed }: UsersChange): ReadonlyMap<string, UsersChange> {
   const users = new Map<string, { set: UserCredential[]; removed: UserId[] }>();
   const of = (user: string) => {
-    const wanted = users.get(user) ?? { set: [], removed: [] };
-    users.set(user, wanted);
+    const wanted = users.getOrInsertComputed(user, () => ({ set: [], removed: [] }));
     return wanted;
   };
   for (const one of removed) of(one.user).removed.push(one);

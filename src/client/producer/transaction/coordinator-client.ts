@@ -16,7 +16,7 @@ import {
   KafkaJSProtocolError,
 } from '../../errors.ts';
 import type { FlotillaConnection } from '../../connection/open-connection.ts';
-import { isRetriable, retry, throwIfAborted } from '../../retry.ts';
+import { isRetriable, retry } from '../../retry.ts';
 import type { ProducerSettings } from '../producer-settings.ts';
 import { expired, timedOut, typeOf } from '../classify-error.ts';
 
@@ -195,7 +195,7 @@ export class CoordinatorClient {
         throw platform.clock.monotonic() < deadlineMs ? error : failure;
       });
     const { signal: lifetime } = this.lifetime;
-    throwIfAborted(lifetime);
+    lifetime.throwIfAborted();
     const unlisten = listenForAbort(lifetime, () => ended.abort(lifetime.reason));
     const timer =
       settings.deadlineMs === Infinity

@@ -72,7 +72,7 @@ function readerOf({ source, matches, positions }: ExportOptions): MergedReader<L
       const kept = { partition, offset, timestampMs };
       if (fault !== undefined) return { ...kept, text: undefined };
       if (matches !== undefined && !matches(record)) return undefined;
-      return { ...kept, text: `${jsonLineOf({ topic, partition }, asSent(record), base64Of)}\n` };
+      return { ...kept, text: `${jsonLineOf({ topic, partition }, asSent(record))}\n` };
     };
     return new PartitionCursor<Line>({
       source,
@@ -101,14 +101,4 @@ function asSent(record: ReadRecord): Parameters<typeof jsonLineOf>[1] {
     ...(value !== sent.value && { value: value! }),
   };
   return { ...record, ...sent, decoded };
-}
-
-const CHARACTERS_AT_ONCE = 8192;
-
-export function base64Of(bytes: Uint8Array): string {
-  let binary = '';
-  for (let at = 0; at < bytes.length; at += CHARACTERS_AT_ONCE) {
-    binary += String.fromCharCode(...bytes.subarray(at, at + CHARACTERS_AT_ONCE));
-  }
-  return btoa(binary);
 }

@@ -78,8 +78,7 @@ export interface CatalogRef {
 }
 
 export function encodeCatalog({ image, ...content }: Catalog): Uint8Array {
-  const metadata = Array.from(image.snapshot(), (byte) => byte.toString(16).padStart(2, '0'));
-  return encodeDocument('catalog', { metadata: metadata.join(''), ...content });
+  return encodeDocument('catalog', { metadata: image.snapshot().toHex(), ...content });
 }
 
 /** Throws MalformedBytes, NewerFormat or MetadataTooNew. */
@@ -88,10 +87,7 @@ export function decodeCatalog(bytes: Uint8Array): Catalog {
   if (metadata.length % 2 !== 0 || /[^\da-f]/.test(metadata)) {
     throw new MalformedBytes('its metadata is not hexadecimal');
   }
-  const snapshot = Uint8Array.from({ length: metadata.length / 2 }, (_, at) =>
-    Number.parseInt(metadata.slice(2 * at, 2 * at + 2), 16),
-  );
-  return { image: MetadataImage.fromSnapshot(snapshot), ...content };
+  return { image: MetadataImage.fromSnapshot(Uint8Array.fromHex(metadata)), ...content };
 }
 
 /** Lists the archive's catalogs (snapshots of the metadata and group offsets), oldest first. */

@@ -1,5 +1,4 @@
 /** Rejects requests that are invalid regardless of the group's state. */
-import { isWellFormed } from '../../../base/well-formed-unicode.ts';
 import { BrokerError } from '../../../model/errors.ts';
 import { bytesOf } from './member.ts';
 import type { JoinGroupRequest } from '../../../api/group/requests.ts';
@@ -25,7 +24,7 @@ export function checkGroupId(groupId: string, isNeeded = false): void {
       `The group id has ${groupId.length} characters; the maximum is ${GROUP_ID_LENGTH_MAX}.`,
     );
   }
-  if (!isWellFormed(groupId)) {
+  if (!groupId.isWellFormed()) {
     throw new BrokerError('INVALID_GROUP_ID', 'The group id is not well-formed text.');
   }
 }
@@ -68,7 +67,7 @@ export function checkName(what: string, name: string): void {
   if (name.length > NAME_LENGTH_MAX) {
     throw invalid(`${what} has ${name.length} characters; the maximum is ${NAME_LENGTH_MAX}.`);
   }
-  if (!isWellFormed(name)) throw invalid(`${what} is not well-formed text.`);
+  if (!name.isWellFormed()) throw invalid(`${what} is not well-formed text.`);
 }
 
 export function invalid(what: string): BrokerError {

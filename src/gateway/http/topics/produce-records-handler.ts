@@ -118,8 +118,7 @@ function buildBatches(
     const { key } = record;
     const partition = requested ?? (key === null ? keyless : partitionForKey(key, partitionCount));
     checkPartition(topic, partition, partitionCount);
-    const builder = builders.get(partition) ?? new BatchBuilder();
-    builders.set(partition, builder);
+    const builder = builders.getOrInsertComputed(partition, () => new BatchBuilder());
     builder.append(record);
     return [partition, builder.count - 1];
   });

@@ -471,7 +471,7 @@ export class TopicReader {
           if (record.offset >= end) break;
           if (record.offset < from) continue;
           position.next = offset(record.offset + 1);
-          text += this.format(jsonLineOf(source, record, toBase64));
+          text += this.format(jsonLineOf(source, record));
           if (text.length >= bytesMax) return text;
         }
       } catch (error) {
@@ -515,8 +515,4 @@ export class TopicReader {
 /** Yields between chunks, so that a client that reads a backlog quickly cannot delay Raft. */
 function afterSending(sent: Promise<unknown>, isBehind: boolean): Promise<boolean> {
   return Promise.all([sent, isBehind && nextEventLoopTurn()]).then(() => isBehind);
-}
-
-export function toBase64({ buffer, byteOffset, length }: Uint8Array): string {
-  return Buffer.from(buffer, byteOffset, length).toString('base64');
 }

@@ -7,7 +7,6 @@ import { MEMBER_LEFT } from '../../../../model/leave-reasons.ts';
 import type { ConsumerHeartbeatRequest } from '../../../../api/group/requests.ts';
 import type { CoordinatorStep } from '../coordinator-step.ts';
 import { invalid } from '../validate-requests.ts';
-import { isWellFormed } from '../../../../base/well-formed-unicode.ts';
 import { because } from '../join-group.ts';
 import { requireCapacity } from './size-limits.ts';
 import { setProgress } from './changes.ts';
@@ -251,7 +250,7 @@ function profileOf(request: GuardedHeartbeat, before: Profile | undefined): Prof
         "Only Kafka's protocol can subscribe with a regex that the broker resolves; name the topics instead.",
       );
     }
-    if (!isWellFormed(regex)) throw invalid('The regex is not well-formed text.');
+    if (!regex.isWellFormed()) throw invalid('The regex is not well-formed text.');
     compilePattern(regex);
   }
   return {
