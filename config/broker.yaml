@@ -544,8 +544,8 @@
 ## Scheduled records
 
 # The maximum number of pending scheduled records in the cluster. Topics with few records share a
-# reserve of another tenth. Each of the six partitions of __flotilla_scheduled takes a sixth, and
-# its leader needs about 50 bytes of memory per record.
+# reserve of another tenth. The leader of a partition of __flotilla_scheduled needs about 50 bytes
+# of memory per record.
 # scheduled.records.max: 3000000
 
 # The maximum size of one topic's pending scheduled records. -1 means no limit.

@@ -1,15 +1,12 @@
-/**
- * Decodes a small text file as UTF-8, or as UTF-16 if its byte order mark says so. Windows editors
- * and shells can write such a mark. The mark is not included in the result.
- */
-export function textOf(bytes: Uint8Array): string {
-  const [first, second] = bytes;
-  if (first === 0xff && second === 0xfe) return new TextDecoder('utf-16le').decode(bytes);
-  if (first === 0xfe && second === 0xff) return new TextDecoder('utf-16be').decode(bytes);
-  return new TextDecoder().decode(bytes);
+export class NotText extends Error {
+  override readonly name = 'NotText';
 }
 
-/** True if decoding has replaced invalid bytes, as in a Windows-1252 file with an umlaut. */
-export function hasInvalidBytes(text: string): boolean {
-  return text.includes('\uFFFD');
+/** Decodes a file of UTF-8, without its byte order mark. `source` names it in the error. */
+export function textOf(bytes: Uint8Array, source: string): string {
+  try {
+    return new TextDecoder('utf-8', { fatal: true }).decode(bytes);
+  } catch {
+    throw new NotText(`${source} is not UTF-8 text; save it as UTF-8.`);
+  }
 }

@@ -4,8 +4,8 @@ import { Writable, type Readable } from 'node:stream';
 import { readTextFile } from '../nodejs/read-text-file.ts';
 import { CliError } from './cli-error.ts';
 import type { Terminal } from './confirm.ts';
-import { hasInvalidBytes } from '../base/decode-text.ts';
-import { warnOfPassword } from './connect/read-credentials.ts';
+import { textOf } from '../base/decode-text.ts';
+import { warnOfPassword, withoutLineEnds } from './connect/read-credentials.ts';
 
 const CHARACTERS_MAX = 1000;
 
@@ -23,16 +23,9 @@ export async function newPassword(
   throw new CliError('The two passwords differ. Nothing was changed.');
 }
 
-/** Validates the password, after stripping the trailing newline that editors and `echo` add. */
 function checked(text: string, source: string): string {
-  const password = text.replace(/^\uFEFF|\r?\n$/g, '');
+  const password = withoutLineEnds(text);
   if (password === '') throw new CliError(`${source} is empty.`, 'write the password into it.');
-  if (hasInvalidBytes(password)) {
-    throw new CliError(
-      `${source} is not UTF-8 text. Nothing was changed.`,
-      'save the password as UTF-8.',
-    );
-  }
   if (password.length <= CHARACTERS_MAX && !/[\r\n\0]/.test(password)) {
     warnOfPassword(password, source);
     return password;
@@ -44,12 +37,12 @@ function checked(text: string, source: string): string {
 }
 
 async function allOf(input: Readable): Promise<string> {
-  let text = '';
-  for await (const piece of input.setEncoding('utf8')) {
-    text += String(piece);
-    if (text.length > 2 * CHARACTERS_MAX) break;
+  let bytes = Buffer.alloc(0);
+  for await (const piece of input) {
+    bytes = Buffer.concat([bytes, Buffer.from(piece as Buffer)]);
+    if (bytes.length > 8 * CHARACTERS_MAX) break;
   }
-  return text;
+  return textOf(bytes, 'Standard input');
 }
 
 /** Prompts without echo. Returns an empty string if the user cancels. */

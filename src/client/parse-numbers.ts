@@ -5,6 +5,7 @@
  * although JavaScript coerces them to 0 or 1.
  */
 import { durationMsOf, type Duration } from '../model/duration.ts';
+import { valueOf } from '../model/time.ts';
 import { KafkaJSNonRetriableError } from './errors.ts';
 
 /** kafkajs runs with NaN in these options, which comes from an unset environment variable. */
@@ -24,8 +25,7 @@ export function warnOfNaN(logger: { warn(message: string): void }, ...all: unkno
 /** Returns NaN if the value is not a number. */
 export function toNumber(value: unknown): number {
   if (typeof value === 'number') return value;
-  // `valueOf` converts a date to a number.
-  const text = String((value as Date | undefined)?.valueOf()).trim();
+  const text = String(valueOf(value)).trim();
   return text === '' ? Number.NaN : Number(text);
 }
 

@@ -97,7 +97,15 @@ export function dueTimeMsOf(time: unknown): number | undefined {
   return Number.isSafeInteger(ms) && ms >= DUE_TIME_MS_MIN ? ms : undefined;
 }
 
-/** Converts dates to numbers, including those of other realms and of libraries such as Luxon. */
+/** A `Date`, a `Temporal.Instant` or a `Temporal.ZonedDateTime`. */
+export type Instant = Date | { readonly epochMilliseconds: number };
+
+/** Converts an `Instant` to a number, also a date of another realm or of a library such as Luxon. */
 export function valueOf(value: unknown): unknown {
-  return typeof value?.valueOf === 'function' ? value.valueOf() : value;
+  try {
+    return (value as { epochMilliseconds?: number }).epochMilliseconds ?? value!.valueOf();
+  } catch {
+    // Null, or a Temporal value that is no instant.
+    return value;
+  }
 }

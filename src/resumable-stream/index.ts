@@ -50,9 +50,10 @@ export function createResumableStreamContext(
   const { waitUntil, continueStream, keyPrefix, onError = console.error } = options;
   const writerTimeoutMs = timeoutOf('writerTimeoutMs', options.writerTimeoutMs ?? 15_000);
   const ttl = options.ttlSeconds;
-  const ttlSeconds = typeof ttl === 'string' ? (durationMsOf(ttl) ?? Number.NaN) / 1000 : ttl;
+  const ttlSeconds =
+    typeof ttl === 'number' || ttl === undefined ? ttl : (durationMsOf(ttl) ?? Number.NaN) / 1000;
   if (ttlSeconds !== undefined && !(Number.isSafeInteger(ttlSeconds) && ttlSeconds > 0)) {
-    throw new RangeError(`ttlSeconds must be a positive integer, but it is ${ttl}.`);
+    throw new RangeError(`ttlSeconds must be a positive integer, but it is ${String(ttl)}.`);
   }
   if (options.retryTimeoutMs !== undefined) timeoutOf('retryTimeoutMs', options.retryTimeoutMs);
   const brokers = new FailoverClient(options);
@@ -149,5 +150,7 @@ export function createResumableStreamContext(
 function timeoutOf(name: string, duration: Duration): number {
   const ms = toMs(duration);
   if (ms >= 100 && ms < 2 ** 31) return ms;
-  throw new RangeError(`${name} must be at least 100 and less than 2^31, but it is ${duration}.`);
+  throw new RangeError(
+    `${name} must be at least 100 and less than 2^31, but it is ${String(duration)}.`,
+  );
 }

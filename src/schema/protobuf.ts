@@ -201,7 +201,8 @@ class MessageReader {
     }
     if (type === 'string' || type === 'bytes') {
       if (last !== undefined) requireWireType(type, last, LENGTH_PREFIXED);
-      return this.counted((type === 'string' ? utf8 : hex)(last?.bytes ?? NO_BYTES));
+      const bytes = last?.bytes ?? NO_BYTES;
+      return this.counted(type === 'string' ? utf8(bytes) : bytes.toHex());
     }
     for (const one of found)
       if (one.wireType !== GROUP) requireWireType(type, one, LENGTH_PREFIXED);

@@ -175,7 +175,7 @@ function reasonOf({ message, cause }: Error): string {
 }
 
 async function textAt(url: URL): Promise<string> {
-  if (url.protocol === 'file:') return textOf(await readFile(fileURLToPath(url)));
+  if (url.protocol === 'file:') return textOf(await readFile(url), fileURLToPath(url));
   const response = await fetch(url, {
     headers: { accept: 'application/json' },
     redirect: 'error',

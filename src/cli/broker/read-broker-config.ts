@@ -35,7 +35,7 @@ export async function readBrokerConfig(options: LocalOptions): Promise<BrokerCon
   const layers = [...fromSeeds, environmentLayer(process.env), ...fromOption];
   return file === undefined
     ? resolveBrokerConfig([...defaults, ...layers])
-    : parseBrokerConfig(textOf(readFileSync(file)), file, layers, defaults);
+    : parseBrokerConfig(textOf(readFileSync(file), file), file, layers, defaults);
 }
 
 function startCommand(options: LocalOptions & { readonly clusterId?: string }): string {

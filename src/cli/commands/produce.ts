@@ -62,7 +62,7 @@ export function registerProduce(program: Command): void {
     .option('--trace', 'print when each batch was queued, synced, acknowledged and committed')
     .option(
       '--encoding <name>',
-      'encoding of the input, such as utf-16le or windows-1252; bytes keeps it unchanged (default: taken from the byte order mark, else bytes)',
+      'encoding of the input, such as utf-16le or windows-1252; bytes keeps it unchanged (default: utf-8)',
       parseEncoding,
     );
   addFormatOption(command, 'each line is a record, as "consume --json" prints it');

@@ -6,7 +6,7 @@ import type { Command } from 'commander';
 import type { LoginOptions, SASLOptions } from '../../client/types/authentication-options.ts';
 import { readTextFile } from '../../nodejs/read-text-file.ts';
 import { CliError } from '../cli-error.ts';
-import { hasInvalidBytes } from '../../base/decode-text.ts';
+import { NotText } from '../../base/decode-text.ts';
 import { printNotice } from '../output/stdout.ts';
 
 export interface LoginFlags {
@@ -72,11 +72,7 @@ const checkedSources = new Set<string>();
 export function warnOfPassword(password: string, source: string): void {
   if (checkedSources.has(source)) return;
   checkedSources.add(source);
-  if (hasInvalidBytes(password)) {
-    printNotice(
-      `Warning: ${source} is not UTF-8 text. Save it as UTF-8, and if the user was added with this file, add it again.`,
-    );
-  } else if (password !== password.trim()) {
+  if (password !== password.trim()) {
     printNotice(
       `Warning: ${source} begins or ends with whitespace, which is part of the password.`,
     );
@@ -87,15 +83,20 @@ function variable(name: string): string | undefined {
   return process.env[name] || undefined;
 }
 
-/** Strips the trailing newline that editors add. */
+/** Editors and `echo` add them, and no password or token contains one. */
+export function withoutLineEnds(text: string): string {
+  return text.replace(/(?<![\r\n])[\r\n]+$/, '');
+}
+
 async function readSecret(file: string): Promise<string> {
-  const text = await readTextFile(file).catch(({ code }: NodeJS.ErrnoException) => {
+  const text = await readTextFile(file).catch((error: NodeJS.ErrnoException) => {
+    if (error instanceof NotText) throw error;
     throw new CliError(
-      `${file} cannot be read (${code}).`,
+      `${file} cannot be read (${error.code}).`,
       'check the path of the password or token file.',
     );
   });
-  const secret = text.replace(/\r?\n$/, '');
+  const secret = withoutLineEnds(text);
   if (secret !== '') return secret;
   throw new CliError(`${file} is empty.`, 'write the password or token into it.');
 }

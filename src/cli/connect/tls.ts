@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs';
 import { createSecureContext } from 'node:tls';
 import type { TLSOptions } from '../../client/types/tls.ts';
 import { certificateFault } from '../../model/tls-errors.ts';
-import { textOf } from '../../base/decode-text.ts';
+import { NotText, textOf } from '../../base/decode-text.ts';
 import { CliError } from '../cli-error.ts';
 import { shellOf } from '../output/platform-shell-commands.ts';
 
@@ -68,8 +68,9 @@ function read(variable: string): string | undefined {
   const path = process.env[variable] || undefined;
   if (path === undefined) return undefined;
   try {
-    return textOf(readFileSync(path));
+    return textOf(readFileSync(path), path);
   } catch (error) {
+    if (error instanceof NotText) throw error;
     const { code } = error as NodeJS.ErrnoException;
     throw new CliError(`${variable} is ${path}, which cannot be read (${code}).`, 'correct it.');
   }

@@ -42,7 +42,7 @@ const RESERVED: readonly SettingName[] = [
 /** Reads and validates the file of `--config`, so that an error names its line in that file. */
 export function readUserSettings(file: string | undefined): ConfigLayer['settings'] {
   if (file === undefined) return {};
-  const layer = yamlLayer(textOf(readFileSync(file)), file);
+  const layer = yamlLayer(textOf(readFileSync(file), file), file);
   const reserved = RESERVED.filter((name) => Object.hasOwn(layer.settings, name));
   if (reserved.length > 0) {
     throw new CliError(

@@ -27,7 +27,7 @@ import { memoryShortageOf } from '../../config/memory-shortage.ts';
 import { storedBrokerCount } from '../local-brokers/data-directories.ts';
 import { availableMemory, memoryOfEach } from '../../nodejs/available-memory.ts';
 import { suspectValues } from '../../nodejs/suspect-values.ts';
-import { textOf } from '../../base/decode-text.ts';
+import { readTextFile } from '../../nodejs/read-text-file.ts';
 import { foreignFileIn } from '../../nodejs/data-directory-owner.ts';
 import { firstToExpireIn } from '../../transport/pem-file-watcher.ts';
 
@@ -150,8 +150,8 @@ async function certificate({
   const where = { name: 'certificate' };
   const next = 'replace the configured files with a valid certificate and its key.';
   try {
-    const cert = textOf(await readFile(path));
-    const authorities = ca === undefined ? {} : { ca: textOf(await readFile(ca)) };
+    const cert = await readTextFile(path);
+    const authorities = ca === undefined ? {} : { ca: await readTextFile(ca) };
     return [expiryCheck(firstToExpireIn({ certificate: path, ca }, { cert, ...authorities }))];
   } catch (error) {
     return [

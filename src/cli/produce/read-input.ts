@@ -9,7 +9,7 @@ import type { RecordHeader } from '../../record/iterate-records.ts';
 import { DECODED_BYTES_MAX } from '../../schema/decoding-limits.ts';
 import { CliError } from '../cli-error.ts';
 import { orAborted } from '../../platform/timers.ts';
-import { type Encoding, recognise } from './stdin-encoding.ts';
+import { type Encoding, toUtf8 } from './stdin-encoding.ts';
 import { NoRecord, parseJsonRecord } from '../../gateway/json-record.ts';
 import type { LineProducer } from './line-producer.ts';
 import { LineSplitter } from './line-splitter.ts';
@@ -64,10 +64,11 @@ export async function readInput(
   producer: LineProducer,
   report: ProduceReport,
 ): Promise<void> {
-  const { interrupted, format, encoding, stopsOnError, printNotice } = options;
+  const { interrupted, format, encoding = 'utf-8', stopsOnError, printNotice } = options;
   const lineBytesMax = lineBytesMaxOf(options);
   const input = untilAborted(options.input, interrupted);
-  const { isText, chunks } = await recognise(input, encoding, printNotice);
+  const isText = encoding !== 'bytes';
+  const chunks = isText ? toUtf8(input, encoding, () => report.lines) : input;
   const take =
     format === 'json' ? takeJson(options, producer, report) : takeText(options, producer, report);
   const writesEmptyLines = format === 'text' && options.separator === undefined;
@@ -104,7 +105,7 @@ export async function readInput(
       if (mustStop()) break;
     }
     nowMs = Date.now();
-    if (report.lines === 0 && hasReturns && encoding !== 'bytes') printNotice(LONE_RETURNS);
+    if (report.lines === 0 && hasReturns && isText) printNotice(LONE_RETURNS);
     if (!interrupted.aborted) splitter.end();
   } finally {
     // Flush even if reading the input failed.

@@ -41,7 +41,7 @@ export function partitionOf(given: {
 
 function offsetOf(value: unknown): number {
   // As a number, a date would be an offset far beyond the end of the log.
-  if (value instanceof Date) {
+  if (value instanceof Date || 'epochMilliseconds' in Object(value)) {
     throw new KafkaJSNonRetriableError(
       'An offset cannot be a date; look it up with admin.fetchTopicOffsetsByTimestamp().',
     );

@@ -1,6 +1,7 @@
 /** The options of a producer and its transactions. */
 import { decisive, knownOptions, PLAIN, type OptionChecker } from '../../model/option-checker.ts';
 import { isEpochSeconds } from '../../model/time.ts';
+import { toNumber } from '../parse-numbers.ts';
 import type {
   Message,
   Producer,
@@ -92,11 +93,11 @@ export const CANCEL_SCHEDULED = knownOptions<Parameters<Producer['cancelSchedule
 
 /** As in kafkajs, a timestamp is in ms. A program may use seconds throughout, so this only warns. */
 export function warnIfSeconds(checker: OptionChecker, timestamp: unknown): void {
-  if (!isEpochSeconds(Number(timestamp))) return;
+  if (!isEpochSeconds(toNumber(timestamp))) return;
   checker.warnOnce(
     MESSAGE,
     'timestamp',
     () =>
-      `The timestamp ${Number(timestamp)} is before 1974; timestamps are ms since 1970, not seconds.`,
+      `The timestamp ${toNumber(timestamp)} is before 1974; timestamps are ms since 1970, not seconds.`,
   );
 }

@@ -1,6 +1,6 @@
 /** The options of a share consumer and its records. */
 import { decisive, flag, knownOptions, PLAIN } from '../../model/option-checker.ts';
-import type { ShareConsumer, ShareConsumerConfig, SharedMessage } from '../types/share.ts';
+import type { ShareConsumer, ShareConsumerConfig, JobRetryOptions } from '../types/share.ts';
 import { RETRY } from './client.ts';
 import { FROM_BEGINNING, POSITION } from './consumer.ts';
 
@@ -45,8 +45,7 @@ export const SHARE_RUN = knownOptions<object>('run()', {});
 
 export const STOP = knownOptions<Argument<ShareConsumer['stop']>>('stop()', { graceMs: PLAIN });
 
-export const RETRY_RECORD = knownOptions<Argument<SharedMessage['retry']>>('retry()', {
+export const RETRY_RECORD = knownOptions<JobRetryOptions>('retry()', {
   delay: decisive(/^(?:(?:retry)?(?:delay|after)(?:ms|seconds)?|in|at|backoff)$/, NO_VALUE),
-  afterMs: PLAIN,
   reason: PLAIN,
 });

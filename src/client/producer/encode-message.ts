@@ -2,6 +2,7 @@
 import type { NewRecord } from '../../record/batch-builder.ts';
 import type { RecordHeader } from '../../record/record-cursor.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
+import { valueOf } from '../../model/time.ts';
 import { wholeNumber } from '../parse-numbers.ts';
 import { keyBytes, NO_TEXT } from '../topic-reader/key-text.ts';
 import type { Bytes, BytesLike } from '../types/bytes.ts';
@@ -117,10 +118,10 @@ export function bytesInside(
   };
   const { key, value, headers, timestamp, ...rest } = message;
   // A `null` timestamp means the current time, just like a missing one.
-  const time = timestamp?.valueOf();
+  const time = valueOf(timestamp) as number | string | undefined | null;
   return {
     ...rest,
-    ...(time !== undefined && { timestamp: String(time) }),
+    ...(time !== undefined && time !== null && { timestamp: String(time) }),
     value: value === null ? null : inside(value),
     ...(key !== undefined && { key: key === null ? null : inside(key) }),
     ...(headers && { headers: headersInside(headers, inside) }),

@@ -181,13 +181,12 @@ export class AcquiredRecord {
   }
 
   private retry(given: NonNullable<Parameters<SharedMessage['retry']>[0]>): Promise<boolean> {
-    this.context.checker.check(RETRY_RECORD, given);
-    const options = typeof given === 'object' ? given : { delay: given };
-    const name = options.delay === undefined ? 'afterMs' : 'delay';
-    const afterMs = optionalDuration(options, name, undefined);
+    const options = typeof given !== 'object' || 'total' in given ? { delay: given } : given;
+    this.context.checker.check(RETRY_RECORD, options);
+    const afterMs = optionalDuration(options, 'delay', undefined);
     if (afterMs !== undefined && afterMs > RETRY_AFTER_MS_MAX) {
       throw new KafkaJSNonRetriableError(
-        `Invalid ${name} ${afterMs}: a record can wait ${RETRY_AFTER_MS_MAX} ms at most.`,
+        `Invalid delay ${afterMs}: a record can wait ${RETRY_AFTER_MS_MAX} ms at most.`,
       );
     }
     const error = new Error(textOf(options.reason) ?? 'The handler asked for a retry.');

@@ -1,5 +1,6 @@
 /** The validated options of `kafka.read()`. */
 import { isValidUntil, parseSince, type Position } from '../../model/position.ts';
+import { durationMsOf } from '../../model/duration.ts';
 import { dateInUtc, epochMsOf, EPOCH_SECONDS_MIN, valueOf } from '../../model/time.ts';
 import { startOf } from '../consumer/validate-offset-arguments.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
@@ -121,6 +122,9 @@ function isOffsets(since: unknown): since is object {
 }
 
 function positionOf(since: unknown, nowMs: number): Position | undefined {
+  const agoMs = typeof since === 'object' ? durationMsOf(since) : undefined;
+  if (agoMs !== undefined)
+    return { kind: 'time', timestampMs: Math.max(Math.floor(nowMs - agoMs), 0) };
   const value = valueOf(since);
   const isDate = typeof since === 'object';
   if (typeof value === 'number' && (isDate || value >= EPOCH_SECONDS_MIN)) {

@@ -1,4 +1,5 @@
 /** The public types of `kafka.topic()`. */
+import type { Instant } from '../../model/time.ts';
 import type { Duration } from '../../model/duration.ts';
 import type { Bytes, BytesLike, GivenNumber } from '../types/bytes.ts';
 import type { Abortable, CloseOptions } from '../types/config.ts';
@@ -98,7 +99,7 @@ export interface TopicSendOptions extends Pick<
 
 export type TopicScheduleOptions =
   | { delay: Duration; at?: undefined }
-  | { at: Date | number | string; delay?: undefined };
+  | { at: Instant | number | string; delay?: undefined };
 
 export interface Receipt {
   readonly partition: number;

@@ -1,3 +1,4 @@
+import type { Instant } from '../../model/time.ts';
 import type { Duration } from '../../model/duration.ts';
 import type { ProduceTrace } from '../../model/produce-latency-trace.ts';
 import type { CompressionTypes } from '../kafkajs-enums.ts';
@@ -27,7 +28,7 @@ interface MessageOf<Value, Time> {
 }
 
 export type IHeaders = HeadersOf<BytesLike>;
-export type Message = MessageOf<BytesLike, GivenNumber | Date>;
+export type Message = MessageOf<BytesLike, GivenNumber | Instant>;
 
 export interface PartitionMetadata {
   partitionErrorCode: number;
@@ -221,7 +222,7 @@ export interface ScheduledMessage extends Omit<Message, 'timestamp'> {
 export type ScheduleRecord = { topic: string; messages: ScheduledMessage[] } & (
   | { delay: Duration; at?: undefined }
   /** A date, milliseconds since 1970, or an ISO time with a zone. A past time is due immediately. */
-  | { at: Date | number | string; delay?: undefined }
+  | { at: Instant | number | string; delay?: undefined }
 );
 
 export interface Producer extends Sender {

@@ -97,11 +97,9 @@ export interface SharedMessage extends KafkaMessage {
   readonly ack: () => Promise<boolean>;
   /**
    * Marks this attempt as failed, so that the record is redelivered after the delay (at most 24
-   * hours). Without one, `retryDelay` determines it. `afterMs` is an alias of `delay`.
+   * hours). Without one, `retryDelay` determines it.
    */
-  readonly retry: (
-    options?: Duration | { delay?: Duration; afterMs?: Duration; reason?: string },
-  ) => Promise<boolean>;
+  readonly retry: (options?: Duration | JobRetryOptions) => Promise<boolean>;
   /**
    * Redelivers the record after `delay`, at most 24 hours. This is not a failure, so it does not
    * use up an attempt.
@@ -268,4 +266,9 @@ export interface UnfinishedShareRecords {
   leftMs: number | null;
   /** Why the last attempt failed. */
   reason: string | null;
+}
+
+export interface JobRetryOptions {
+  delay?: Duration;
+  reason?: string;
 }

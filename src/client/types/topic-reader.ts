@@ -1,3 +1,5 @@
+import type { Instant } from '../../model/time.ts';
+import type { Duration } from '../../model/duration.ts';
 import type { Bytes, BytesLike, GivenNumber } from './bytes.ts';
 import type { KafkaMessage } from './consumer.ts';
 
@@ -12,7 +14,7 @@ export interface ReadOptions {
    * `'now'` ends the loop after every acknowledged record. A time in the past keeps only the
    * timestamps from `since` up to it. Without it, the loop waits for new records.
    */
-  until?: 'now' | (string & NonNullable<unknown>) | Date | number;
+  until?: 'now' | (string & NonNullable<unknown>) | Instant | number;
   /**
    * `'continue'` skips deleted records, and `'fail'` throws `OFFSET_OUT_OF_RANGE`. By default, only
    * a read with `until` or from a deleted offset throws.
@@ -36,7 +38,8 @@ export type ReadSince =
   | 'beginning'
   | 'now'
   | (string & NonNullable<unknown>)
-  | Date
+  | Instant
+  | Duration
   | number
   | Readonly<Record<number, GivenNumber>>;
 

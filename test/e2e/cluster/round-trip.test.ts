@@ -52,7 +52,7 @@ describe('the produce and consume commands', () => {
       invalidUtf8,
       Buffer.from('\u2028🚢\nlast'),
     ]);
-    const produced = await produceLines(cluster, 'odd', input);
+    const produced = await produceLines(cluster, 'odd', input, '--encoding', 'bytes');
     expect(produced.stderr).toContain('odd/0: offsets 0 to 4');
     const consumed = await consumeAll(cluster, 'odd');
     expect(consumed.stdout).toEqual(Buffer.concat([input, Buffer.from('\n')]));
@@ -121,11 +121,13 @@ describe('the produce and consume commands', () => {
     expect(await offsets('1')).toBe('118\n');
   });
 
-  test('produce converts UTF-16 input with a byte order mark, as written by PowerShell, to UTF-8', async () => {
+  test('produce reads text as Windows saves it, and UTF-16 only if it is named', async () => {
     await cluster.createTopic('windows');
-    const input = Buffer.from('\uFEFFeins\r\nzwölf 🚢\r\n', 'utf16le');
-    const produced = await produceLines(cluster, 'windows', input);
-    expect(produced.stderr).toContain('The input is UTF-16 according to its byte order mark');
+    await produceLines(cluster, 'windows', Buffer.from('\uFEFFeins\r\n'));
+    const input = Buffer.from('\uFEFFzwölf 🚢\r\n', 'utf16le');
+    const refused = await produceLines(cluster, 'windows', input);
+    expect([refused.code, refused.stderr]).toEqual([1, expect.stringContaining('--encoding')]);
+    await produceLines(cluster, 'windows', input, '--encoding', 'utf-16le');
     expect((await consumeAll(cluster, 'windows')).stdout.toString()).toBe('eins\nzwölf 🚢\n');
   });
 

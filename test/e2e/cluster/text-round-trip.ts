@@ -29,8 +29,12 @@ export async function produceLines(
   cluster: ClusterProcesses,
   topic: string,
   input: Uint8Array,
+  ...options: string[]
 ): Promise<CommandResult> {
-  return await flotilla(['produce', topic, '-p', '0'], { input, env: brokersOf(cluster) });
+  return await flotilla(['produce', topic, '-p', '0', ...options], {
+    input,
+    env: brokersOf(cluster),
+  });
 }
 
 export async function consumeAll(

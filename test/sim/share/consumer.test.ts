@@ -82,7 +82,7 @@ describe('a job handler of a share consumer', () => {
         const text = String(job.value);
         if (job.attempt > 1) return;
         if (text === 'final') throw Object.assign(new Error('hopeless'), { retriable: false });
-        if (text === 'later') return stored.push(await job.retry({ afterMs: 20_000 }));
+        if (text === 'later') return stored.push(await job.retry({ delay: 20_000 }));
         stored.push(await (text === 'acked' ? job.ack() : job.reject('no such user')));
         throw new Error('too late to count');
       });
@@ -263,7 +263,7 @@ describe('a worker (share consumer)', () => {
       await expect(worker.run(never)).rejects.toThrow(/already running/);
       await world.send('a');
       const { retry } = await job.promise;
-      expect(() => retry({ afterMs: 86_400_001 })).toThrow(/86400000 ms at most/);
+      expect(() => retry({ delay: 86_400_001 })).toThrow(/86400000 ms at most/);
     }));
 
   it('is rejected if its group id belongs to a consumer group, and does not create a dead-letter topic', () =>

@@ -25,18 +25,21 @@ describe('a job (a record that is delivered to a share group consumer)', () => {
       expect([gaps.join(''), [...attempts]]).toEqual(['2222222', [1]]);
     }));
 
-  it.each([['30s'], [30_000], [{ delay: '30s' }], [{ afterMs: '30s' }]] as const)(
-    'is delayed by retry(%o)',
-    (delay) =>
-      withQueue(async (world) => {
-        await world.send('a');
-        const starts: number[] = [];
-        const worker = await world.worker({ handlerTimeout: '1m' });
-        await worker.run((job) => starts.push(world.cluster.now) === 1 && job.retry(delay));
-        await world.drained();
-        await worker.stop({ graceMs: '1s' });
-        expect(Math.floor((starts[1]! - starts[0]!) / 1000)).toBe(30);
-      }),
+  it.each([
+    ['30s'],
+    [30_000],
+    [{ delay: '30s' }],
+    [Temporal.Duration.from({ seconds: 30 })],
+  ] as const)('is delayed by retry(%o)', (delay) =>
+    withQueue(async (world) => {
+      await world.send('a');
+      const starts: number[] = [];
+      const worker = await world.worker({ handlerTimeout: '1m' });
+      await worker.run((job) => starts.push(world.cluster.now) === 1 && job.retry(delay));
+      await world.drained();
+      await worker.stop({ graceMs: '1s' });
+      expect(Math.floor((starts[1]! - starts[0]!) / 1000)).toBe(30);
+    }),
   );
 
   it('can call extend() to run longer than handlerTimeout, and is retried if it also exceeds the extended time', () =>
@@ -58,7 +61,7 @@ describe('a job (a record that is delivered to a share group consumer)', () => {
       let isDone = false;
       await using worker = await world.worker({ concurrency: 500 });
       await worker.run(
-        (job) => (isDone = String(job.value) === 'good') || job.retry({ afterMs: 60_000 }),
+        (job) => (isDone = String(job.value) === 'good') || job.retry({ delay: 60_000 }),
       );
       await world.cluster.until(() => isDone, '1s');
       expect(isDone).toBe(true);

@@ -23,7 +23,7 @@ it('a retried release acknowledgement does not release the record again after it
     await using worker = await world.worker({ concurrency: 2 });
     await worker.run(async (job) => {
       attempts.push(job.attempt);
-      if (job.attempt === 1) return void job.retry({ afterMs: 0 });
+      if (job.attempt === 1) return void job.retry({ delay: 0 });
       await world.cluster.sleep(3000);
       outcomes.push(await job.ack());
     });

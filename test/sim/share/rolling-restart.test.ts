@@ -46,7 +46,7 @@ describe.each(['stop', 'kill'] as const)('during a rolling restart of the broker
       await using worker = await world.worker();
       await worker.run((job) => {
         starts.push(world.cluster.now);
-        return job.attempt === 1 && job.retry({ afterMs: 40_000 });
+        return job.attempt === 1 && job.retry({ delay: 40_000 });
       });
       await world.send('later');
       await world.cluster.sleep('1s');
@@ -169,7 +169,7 @@ describe('a share group worker', () => {
       await worker.run(async (job) => {
         attempts.push(job.attempt);
         if (job.attempt === 1) await disconnected.send({ topic: 'x', messages: [{ value: 'x' }] });
-        if (job.attempt === 2) await job.retry({ afterMs: 1e12 });
+        if (job.attempt === 2) await job.retry({ delay: 1e12 });
       });
       await world.drained();
       expect([attempts, await world.deadLetters()]).toEqual([[1, 2, 3], []]);

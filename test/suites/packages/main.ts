@@ -83,7 +83,7 @@ const CHECKS: Readonly<Record<string, Check>> = {
     installs: [FULL, 'jest@30.5.2', 'kafkajs@2.2.4', 'snappy@7.4.4'],
     run: (project) => project.run('jest'),
   },
-  vitest: { installs: [FULL, 'vitest@4.1.12'], run: (project) => project.run('vitest', 'run') },
+  vitest: { installs: [FULL, 'vitest@5.1.2'], run: (project) => project.run('vitest', 'run') },
   types: { installs: [FULL, CLIENT, 'typescript@7.1.2', '@types/node@26.6.13'], run: checkTypes },
   script: { installs: [FULL], run: ({ directory }) => checkStaticPage(directory) },
   vite: {

@@ -1,12 +1,11 @@
 import { expect, it } from 'vitest';
 import { textOf } from '../../../src/base/decode-text.ts';
 
-const MARK = '\uFEFF';
+it('decodes UTF-8, with or without a byte order mark', () => {
+  for (const text of ['\uFEFFgrün', 'grün']) expect(textOf(Buffer.from(text), 'a')).toBe('grün');
+});
 
-it('decoding a text file strips the byte order mark in UTF-8, UTF-16LE and UTF-16BE', () => {
-  const bigEndian = Buffer.from(`${MARK}geheim`, 'utf16le').swap16();
-  const files = [`${MARK}geheim`, 'geheim'].map((text) => Buffer.from(text));
-  for (const bytes of [...files, Buffer.from(`${MARK}geheim`, 'utf16le'), bigEndian]) {
-    expect(textOf(bytes)).toBe('geheim');
-  }
+it.each(['latin1', 'utf16le'] as const)('names a file that is saved as %s', (encoding) => {
+  const bytes = Buffer.from('\uFEFFgrün', encoding);
+  expect(() => textOf(bytes, 'a.txt')).toThrow('a.txt is not UTF-8 text');
 });

@@ -126,7 +126,6 @@ it.each([
   [{ 'allowed.origins': ['https://Shop.example.org:443'] }, 'write https://shop.example.org'],
   [{ 'allowed.origins': ['https://*.example.org'] }, 'scheme and full host'],
   [{ 'allowed.origins': ['localhost:3000'] }, 'scheme and full host'],
-  [{ 'broker.rack': 'Z\uFFFDrich' }, 'UTF-8'],
   [{ 'allowed.origins': ['*', 'null', 'file://', 'http://[::1]:*', 'app://a', 'http://a:81'] }, ''],
 ])('doctor checks the value in %j', async (settings, next) => {
   const problems = await problemsOf([HOST], { 'advertised.host': HOST, ...settings });

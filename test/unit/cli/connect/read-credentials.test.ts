@@ -146,13 +146,15 @@ it('whitespace around a token is ignored', async () => {
   expect(await login!.getToken!()).toBe('token');
 });
 
-it.each([
-  ['whitespace', 'pencil \r\n', 'pencil '],
-  ['not UTF-8', Buffer.from('Grün', 'latin1'), 'Gr\uFFFDn'],
-])('a password file keeps its meaning, with one warning: %s', async (warning, text, password) => {
+it('a password file that is not UTF-8 is refused', async () => {
+  const passwordFile = fileWith(Buffer.from('Grün', 'latin1'));
+  await expect(loginsOf({ user: 'ada', passwordFile })).rejects.toThrow('is not UTF-8');
+});
+
+it('a password keeps its spaces, with one warning, and loses all line ends', async () => {
   using stderr = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
-  const flags = { user: 'ada', passwordFile: fileWith(text) };
+  const flags = { user: 'ada', passwordFile: fileWith('pencil \r\n\r\n') };
   await loginsOf(flags);
-  expect((await loginsOf(flags))[0]).toMatchObject({ sasl: { password } });
-  expect(stderr.mock.calls).toEqual([[expect.stringContaining(warning)]]);
+  expect((await loginsOf(flags))[0]).toMatchObject({ sasl: { password: 'pencil ' } });
+  expect(stderr.mock.calls).toEqual([[expect.stringContaining('whitespace')]]);
 });
