@@ -9,8 +9,8 @@ import type { SegmentFiles } from './segments/segment-files.ts';
 import type { Segment } from './segments/segment.ts';
 
 /**
- * Appends wait for a deletion, so only a segment up to this size is read whole. The time index of a
- * larger one gives a bound that may be too high, for example because it counts markers.
+ * Appends wait for a deletion, so only a segment up to this size is read whole. A larger one is read
+ * from its end, until its time index shows that nothing later comes before.
  */
 const SMALL_SEGMENT_BYTES = 256 * 1024;
 const READ_BYTES = 256 * 1024;
@@ -36,25 +36,33 @@ export async function addDeleted(
   let endOffset = earlier.endOffset;
 
   const addRange = async (start: number, end: number, segment?: Segment): Promise<void> => {
-    let next = start;
-    if (segment !== undefined && segment.bytes > SMALL_SEGMENT_BYTES) {
-      const found = await files.findIndexed((all) => all.find((one) => one === segment));
-      const indexed = found?.index.timeAtOrBefore(end);
-      if (indexed !== undefined && indexed.offset > next) {
-        next = indexed.offset;
-        maxMs = Math.max(maxMs, indexed.timestampMs);
-        endOffset = Math.max(endOffset, next);
+    const isLarge = segment !== undefined && segment.bytes > SMALL_SEGMENT_BYTES;
+    // The time index also counts markers, so it gives only a bound for the records before `unread`.
+    let [unread, boundMs] = [end, segment?.maxTimestampMs ?? nowMs];
+    let reads = 0;
+    try {
+      if (boundMs <= maxMs && endOffset >= end) return;
+      const found =
+        isLarge && (await files.findIndexed((all) => all.find((one) => one === segment)));
+      while (unread > start && (boundMs > maxMs || endOffset < unread)) {
+        const indexed = found ? found.index.timeAtOrBefore(unread - 1) : undefined;
+        const first = Math.max(indexed?.offset ?? start, start);
+        for (let next = first; next < unread; reads += 1) {
+          if (reads === READS_MAX) throw new RangeError('the time index has no entry nearby');
+          const batches = await log.readBatches(offset(next), offset(unread), READ_BYTES);
+          for (const batch of batches) {
+            if ((attributesAt(batch) & CONTROL_BIT) !== 0) continue;
+            maxMs = Math.max(maxMs, maxTimestampBefore(batch, end));
+            endOffset = Math.max(endOffset, Math.min(endOffsetOf(batch), end));
+          }
+          next = batches.length === 0 ? unread : endOffsetOf(batches.at(-1)!);
+        }
+        [unread, boundMs] = [first, indexed?.timestampMs ?? -1];
       }
-    }
-    for (let reads = 0; next < end; reads += 1) {
-      if (reads === READS_MAX) throw new RangeError('the time index has no entry nearby');
-      const batches = await log.readBatches(offset(next), offset(end), READ_BYTES);
-      for (const batch of batches) {
-        if ((attributesAt(batch) & CONTROL_BIT) !== 0) continue;
-        maxMs = Math.max(maxMs, maxTimestampBefore(batch, end));
-        endOffset = Math.max(endOffset, Math.min(endOffsetOf(batch), end));
-      }
-      next = batches.length === 0 ? end : endOffsetOf(batches.at(-1)!);
+    } catch {
+      // Damaged records must be deletable.
+      maxMs = Math.max(maxMs, boundMs);
+      endOffset = Math.max(endOffset, unread);
     }
   };
 
@@ -64,15 +72,7 @@ export async function addDeleted(
   for (const segment of [undefined, ...files.segments.toReversed()]) {
     const start = Math.max(from, (segment?.start ?? files.end).nextOffset);
     if (start >= end) continue;
-    const boundMs = segment?.maxTimestampMs ?? nowMs;
-    if (boundMs > maxMs || endOffset < end) {
-      // Damaged records must be deletable.
-      const rangeEnd = end;
-      await addRange(start, rangeEnd, segment).catch(() => {
-        maxMs = Math.max(maxMs, boundMs);
-        endOffset = Math.max(endOffset, rangeEnd);
-      });
-    }
+    await addRange(start, end, segment);
     end = start;
   }
   const maxTimestampMs = Math.max(earlier.maxTimestampMs, Math.min(maxMs, Math.floor(nowMs)));

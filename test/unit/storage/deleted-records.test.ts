@@ -5,6 +5,7 @@ import { offset, term } from '../../../src/model/ids.ts';
 import { position } from '../../../src/model/log-position.ts';
 import { BatchBuilder } from '../../../src/record/batch-builder.ts';
 import { stampBatch } from '../../../src/record/batch-header.ts';
+import { encodeTransactionMarker } from '../../../src/record/transaction-marker.ts';
 import { SimDisk } from '../../../src/sim/sim-disk.ts';
 import { readWholeFile, replaceFile } from '../../../src/storage/disk/checksummed-binary-file.ts';
 import type { SegmentedLog } from '../../../src/storage/segmented-log.ts';
@@ -15,7 +16,7 @@ import { ManualClock } from '../gateway/recording-connection.ts';
 
 const HOUR = 3_600_000;
 
-/** A log of records of 20 kB with these timestamps, after a clean restart. */
+/** A log of records of 20 kB with these timestamps, after a clean restart. A negative one is a marker's. */
 async function imported(timestamps: readonly number[], segmentBytes: number) {
   const clock = new ManualClock();
   const disk = new SimDisk({ seed: 1 });
@@ -28,7 +29,8 @@ async function imported(timestamps: readonly number[], segmentBytes: number) {
   for (const timestampMs of timestamps) {
     const builder = new BatchBuilder();
     builder.append({ key: null, value: new Uint8Array(20_000), timestampMs });
-    const [bytes, prev] = [builder.finish(), log.lastPosition];
+    const prev = log.lastPosition;
+    const bytes = timestampMs < 0 ? markerAt(-timestampMs) : builder.finish();
     stampBatch(bytes, prev.nextOffset, term(1));
     const end = position(prev.nextOffset + 1, 0);
     log.append([{ kind: 'batch', prev, end, term: term(1), bytes }]);
@@ -36,6 +38,17 @@ async function imported(timestamps: readonly number[], segmentBytes: number) {
   }
   await log.close();
   return { log: await open(), disk, clock, afterCrash: () => open(disk.clone('power')) };
+}
+
+function markerAt(timestampMs: number): Uint8Array {
+  const marker = {
+    producerId: 1,
+    producerEpoch: 0,
+    outcome: 'commit',
+    coordinatorEpoch: 0,
+    transactionNumber: undefined,
+  } as const;
+  return encodeTransactionMarker(marker, timestampMs);
 }
 
 function trim(log: SegmentedLog, before: number): Promise<void> {
@@ -57,6 +70,12 @@ test.each([50_000, 400_000, 10_000_000])('it is exact with segments of %i bytes'
   }
   await log.enforceRetention(clock.now() + 2 * HOUR, log.lastPosition, () => log.baseState);
   expect((await afterCrash()).deleted).toMatchObject({ logStartOffset: 40, maxTimestampMs: 1039 });
+});
+
+test('markers in a large segment do not count', async () => {
+  const { log } = await imported([...RISING, -9000, 1000, 1001], 10_000_000);
+  await trim(log, 43);
+  expect(log.deleted.maxTimestampMs).toBe(1039);
 });
 
 test('a timestamp in the future counts as the time of the deletion', async () => {
