@@ -4,10 +4,20 @@
  *
  * A field that the output lacks may have been renamed or combined with another. So the schema is
  * run with other values in that field. It ignores the field if it accepts them all, and its output
- * stays the same.
+ * stays the same. An instance of a class may hide the change, so there it is enough that the schema
+ * reads the field.
  */
 import { InvalidValue } from './errors.ts';
-import { differences, hasOwnProperty, type Path, tagOf, valueAt, withFields } from './fields.ts';
+import {
+  differences,
+  hasOwnProperty,
+  HIDDEN,
+  isInstance,
+  type Path,
+  tagOf,
+  valueAt,
+  withFields,
+} from './fields.ts';
 import { andThen, isPromise, type MaybePromise } from './maybe-promise.ts';
 import { Verdicts } from './verdicts.ts';
 
@@ -94,7 +104,10 @@ export class DroppedFields {
     for (let isFirst = true; ; isFirst = false) {
       const before = await runPlain();
       const input = withFields(await decode(), [{ path, value }]);
-      let output;
+      let isRead = false;
+      const get = () => ((isRead = true), value);
+      Object.defineProperty(valueAt(input, path.slice(0, -1)), path.at(-1)!, { get, set() {} });
+      let output: unknown;
       try {
         output = await this.validate(input);
       } catch (error) {
@@ -103,6 +116,10 @@ export class DroppedFields {
         return true;
       }
       const changed = differences(before, output);
+      const isInstanceAt = (_: unknown, depth: number) =>
+        isInstance(valueAt(output, path.slice(0, depth)));
+      if (isRead && (path.some(isInstanceAt) || changed.some((at) => at.includes(HIDDEN))))
+        return true;
       if (changed.length === 0) return false;
       const random = new Set(differences(before, await runPlain()).map(String));
       return changed.some((at) => !random.has(String(at)));

@@ -96,11 +96,14 @@ export function differences(first: unknown, second: unknown): Path[] {
   return found;
 }
 
+/** False for plain objects and arrays, also those of another realm. */
+export function isInstance(value: unknown): boolean {
+  const prototype: unknown = typeof value === 'object' && value && Object.getPrototypeOf(value);
+  return !Array.isArray(value) && Boolean(prototype && Object.getPrototypeOf(prototype));
+}
+
 function contentOf(value: object): Container | undefined {
-  const prototype: unknown = Object.getPrototypeOf(value);
-  if (Array.isArray(value) || !prototype || !Object.getPrototypeOf(prototype)) {
-    return value as Container;
-  }
+  if (!isInstance(value)) return value as Container;
   if (Symbol.iterator in value) return { items: [...(value as Iterable<unknown>)] };
   const { toJSON, toString } = value as { toJSON?: () => unknown; toString: () => string };
   if (toJSON) return { ...value, toJSON: toJSON.call(value) };

@@ -178,3 +178,24 @@ it('a schema that renames fields runs once for each later value', () =>
     await topic.send([{ value: { user: { id: 2 } } }, { value: { user: { id: 3 } } }]);
     expect(runs).toBe(2);
   }));
+
+it('a transform may keep the fields that it reads in private ones', () =>
+  withKafka(async (kafka) => {
+    class Order {
+      readonly #details: unknown;
+      constructor(details: unknown) {
+        this.#details = details;
+      }
+      details(): unknown {
+        return this.#details;
+      }
+    }
+    const Declared = z.object({ id: z.unknown() }).transform((fields) => new Order(fields));
+    const Any = z.record(z.string(), z.unknown()).transform((fields) => [new Order(fields)]);
+    await users(kafka, Declared).send({ value: user });
+    await users(kafka, Any).send({ value: { name: 'ada' } });
+    await expect(users(kafka, Declared).send({ value: row })).rejects.toMatchObject({
+      field: 'hash',
+    });
+    expect(await stored(kafka)).toEqual([user, { name: 'ada' }]);
+  }));
