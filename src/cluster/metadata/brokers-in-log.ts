@@ -14,6 +14,18 @@ import { iterateRecords } from '../../record/iterate-records.ts';
 const READ_BYTES = 1 << 20;
 
 export async function imageOfLog({ log }: Pick<Replica, 'log'>): Promise<MetadataImage> {
+  for (;;) {
+    const start = log.base.position.nextOffset;
+    try {
+      return await replay(log);
+    } catch (error) {
+      // The leader's snapshot can replace the log while it is being read.
+      if (log.base.position.nextOffset === start) throw error;
+    }
+  }
+}
+
+async function replay(log: Replica['log']): Promise<MetadataImage> {
   const { baseState, base, lastPosition } = log;
   const image = baseState.length > 0 ? MetadataImage.fromSnapshot(baseState) : new MetadataImage();
   const end = lastPosition.nextOffset;

@@ -124,7 +124,7 @@ async function create(
     // A refused creation is an aggregate error, which has no type.
     const step = type === 'TOPIC_AUTHORIZATION_FAILED' ? 'described' : 'created';
     throw new KafkaJSNonRetriableError(
-      `retryLater needs the topic ${topic}, which could not be ${step}: ${message}`,
+      `The group needs the topic ${topic}, which could not be ${step}: ${message}`,
       { cause: error },
     );
   }
