@@ -5,7 +5,7 @@
  */
 import { invariant } from '../base/invariant.ts';
 import type { QueueLength } from '../base/queue-length.ts';
-import type { NodeId } from '../model/ids.ts';
+import type { NodeId, Uuid } from '../model/ids.ts';
 import type { Position } from '../model/log-position.ts';
 import { generationOf } from '../model/replica-generation.ts';
 import { partitionKey, type PartitionId, type PartitionKey } from '../model/topic-partition.ts';
@@ -431,7 +431,7 @@ export class MultiRaftHost {
    */
   replicasLeft(
     wanted: ReadonlyMap<PartitionKey, PartitionSpec>,
-    metadataEnd: number,
+    mentionEnd: (topicId: Uuid) => number,
   ): Promise<readonly ReplicaName[]> {
     const { replicas, failures } = this;
     const isKnown = (key: PartitionKey): boolean =>
@@ -439,7 +439,7 @@ export class MultiRaftHost {
     return this.files.findLeft(
       wanted,
       { isKnown, isOpen: (key) => replicas.has(key) },
-      metadataEnd,
+      mentionEnd,
     );
   }
 

@@ -5,7 +5,7 @@
  * records are committed and applied.
  */
 import { BrokerError } from '../../model/errors.ts';
-import { uuid, type NodeId } from '../../model/ids.ts';
+import { uuid, type NodeId, type Uuid } from '../../model/ids.ts';
 import type { PartitionId } from '../../model/topic-partition.ts';
 import { MetadataController } from '../../metadata/metadata-controller.ts';
 import type { MetadataContext } from '../../metadata/controller-handler-types.ts';
@@ -63,6 +63,8 @@ export class MetadataPartition implements StateMachine {
   private queued = 0;
   /** True if the image has changed since the listeners were last notified. */
   private isChanged = false;
+  /** The topics that were deleted in the replayed metadata, until `takeMentionEnds` is called. */
+  private replayedDeletions: Set<Uuid> | undefined = new Set();
 
   constructor(clock: Clock, context: () => MetadataContext, founding?: Founding) {
     this.clock = clock;
@@ -105,6 +107,20 @@ export class MetadataPartition implements StateMachine {
     // Take the start from the Raft core rather than from the log. The log's start advances as soon
     // as a snapshot arrives, whereas the core's advances only once the snapshot is durable.
     return { start: highWatermark(raft.base.position), end: highWatermark(raft.commitIndex) };
+  }
+
+  /**
+   * Returns, for a topic, an offset from which the log no longer mentions it. Call this when the
+   * image has become current. Only the first call can name an offset before the log's end.
+   */
+  takeMentionEnds(): (topicId: Uuid) => number {
+    const { replayedDeletions: mentioned, replica } = this;
+    const { end } = this.span;
+    this.replayedDeletions = undefined;
+    if (mentioned === undefined || replica === undefined) return () => end;
+    for (const { topicId } of this.current.topics) mentioned.add(topicId);
+    const start = highWatermark(replica.log.base.position);
+    return (topicId) => (mentioned.has(topicId) ? end : start);
   }
 
   /**
@@ -236,6 +252,7 @@ export class MetadataPartition implements StateMachine {
   }
 
   private deleted(topic: Topic): void {
+    this.replayedDeletions?.add(topic.topicId);
     for (const listener of this.deletionListeners) listener(topic);
   }
 

@@ -53,6 +53,7 @@ export class ReplicaReconciler {
   /** The replicas that this broker should have now, in a stable order. */
   private readonly wanted: () => ReadonlyMap<PartitionKey, PartitionSpec>;
   private readonly metadata: () => MetadataSpan;
+  private readonly takeMentionEnds: () => (topicId: Uuid) => number;
   private readonly hasTopic: (topicId: Uuid) => boolean;
   private isCurrent = false;
   private hasTakenLeftovers = false;
@@ -68,6 +69,7 @@ export class ReplicaReconciler {
     image: {
       readonly wanted: () => ReadonlyMap<PartitionKey, PartitionSpec>;
       readonly metadata: () => MetadataSpan;
+      readonly takeMentionEnds: () => (topicId: Uuid) => number;
       /** True if the topic is in the current metadata. */
       readonly hasTopic: (topicId: Uuid) => boolean;
     },
@@ -77,6 +79,7 @@ export class ReplicaReconciler {
     this.logger = logger;
     this.wanted = image.wanted;
     this.metadata = image.metadata;
+    this.takeMentionEnds = image.takeMentionEnds;
     this.hasTopic = image.hasTopic;
   }
 
@@ -145,7 +148,7 @@ export class ReplicaReconciler {
   private async takeLeftovers(): Promise<void> {
     try {
       const wanted = this.wanted();
-      for (const replica of await this.host.replicasLeft(wanted, this.metadata().end)) {
+      for (const replica of await this.host.replicasLeft(wanted, this.takeMentionEnds())) {
         const key = partitionKey(replica.id);
         // The metadata partition never appears in `wanted`, so it would look like a leftover
         // replica. Skip it, so that it is not removed.

@@ -3,6 +3,7 @@
  * permanently removed replicas.
  */
 import { generationOf, replicaOfGeneration } from '../../model/replica-generation.ts';
+import type { Uuid } from '../../model/ids.ts';
 import { partitionKey, type PartitionId, type PartitionKey } from '../../model/topic-partition.ts';
 import type { Logger } from '../../platform/logger.ts';
 import type { SlabUsage } from '../../storage/memory/slab-pool.ts';
@@ -239,12 +240,12 @@ export class ReplicaFiles {
   /**
    * Finds replicas on disk that are neither assigned to this broker nor open. Requires the local
    * metadata to be up to date (stray-partitions.ts). The tombstones of partitions without files can
-   * be dropped once the metadata log starts at `metadataEnd`.
+   * be dropped once the metadata log starts at the `mentionEnd` of their topic.
    */
   async findLeft(
     wanted: ReadonlyMap<PartitionKey, PartitionSpec>,
     here: Readonly<Record<'isKnown' | 'isOpen', (key: PartitionKey) => boolean>>,
-    metadataEnd: number,
+    mentionEnd: (topicId: Uuid) => number,
   ): Promise<readonly ReplicaName[]> {
     if (this.leftovers === undefined) return [];
     const { nodeId } = this.options.self;
@@ -265,7 +266,7 @@ export class ReplicaFiles {
     const onDisk = new Set([...left, ...spared].map(({ id }) => partitionKey(id)));
     this.tombstoned.storedFilesGone(
       (key) => !onDisk.has(key) && !wanted.has(key) && !here.isKnown(key),
-      metadataEnd,
+      mentionEnd,
     );
     return left.map(({ id, topic }) => {
       const { generation } = this.modules.marks.get(partitionKey(id));

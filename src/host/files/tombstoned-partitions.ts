@@ -9,7 +9,7 @@
  * a tombstone. The tombstone is removed once no metadata on this broker's disk mentions the
  * partition.
  */
-import { TERM_MAX, term } from '../../model/ids.ts';
+import { TERM_MAX, term, type Uuid } from '../../model/ids.ts';
 import type { HardState } from '../../model/log-entry.ts';
 import type { PartitionKey } from '../../model/topic-partition.ts';
 import type { HardStateStore } from '../../storage/hard-state.ts';
@@ -48,11 +48,14 @@ export class TombstonedPartitions {
     this.deletedAt.set(key, metadataEnd);
   }
 
-  /** Does the same for the tombstones of earlier starts. */
-  storedFilesGone(isGone: (key: PartitionKey) => boolean, metadataEnd: number): void {
+  /**
+   * Does the same for the tombstones of earlier starts. `mentionEnd` is an offset from which the
+   * metadata log no longer mentions the topic.
+   */
+  storedFilesGone(isGone: (key: PartitionKey) => boolean, mentionEnd: (topicId: Uuid) => number): void {
     for (const key of this.hardState.keys()) {
       if (this.has(key) && !this.deletedAt.has(key) && isGone(key))
-        this.filesGone(key, metadataEnd);
+        this.filesGone(key, mentionEnd(key.slice(0, key.indexOf(':')) as Uuid));
     }
   }
 

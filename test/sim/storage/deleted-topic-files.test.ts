@@ -121,7 +121,7 @@ describe('the files of a deleted topic', () => {
       const id = { topicId: uuid('AAAAAAAAAAAAAAAAAAAABA'), partition: 0 };
       host.failures.notOpened(partitionKey(id), { reason: 'the disk is full', isLost: false });
       const successor = { id, topic: TOPIC } as PartitionSpec;
-      const found = await host.replicasLeft(new Map([[partitionKey(id), successor]]), 0);
+      const found = await host.replicasLeft(new Map([[partitionKey(id), successor]]), () => 0);
       expect(found.map((one) => one.id)).toEqual([old!.options.id]);
     });
   });
@@ -220,5 +220,25 @@ test('the tombstones of deleted partitions are dropped although the broker has r
     await cluster.broker(1).deleteTopic('another');
     await pause(simulation, 1000);
     expect(await rows()).toBe(1);
+  });
+});
+
+test('a start drops the tombstones of topics that the metadata log no longer mentions', async () => {
+  await inWorld({ brokers: 3, limits }, async (world) => {
+    const { cluster, simulation } = world;
+    const path = `${DATA_DIRECTORY}/hard-state`;
+    await create(world, 5);
+    await cluster.broker(1).deleteTopic(TOPIC);
+    await pause(simulation, 1000);
+    await cluster.stopBroker(3);
+    await compactMetadata(world);
+    await cluster.broker(1).deleteTopic('another');
+    await cluster.startBroker(3);
+    await pause(simulation, 5000);
+    await cluster.stopBroker(3);
+    await cluster.startBroker(3);
+    await pause(simulation, 5000);
+    const file = await readWholeFile(simulation.disk(hostOf(3)), path);
+    expect([...decodeHardStateFile(file!, path).states.keys()]).toEqual([METADATA_KEY]);
   });
 });

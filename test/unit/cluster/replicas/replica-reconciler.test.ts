@@ -45,6 +45,7 @@ async function play(script: (rig: Rig) => Promise<void>): Promise<void> {
         {
           wanted: () => wanted,
           metadata: () => ({ start, end: 10 }),
+          takeMentionEnds: () => () => 10,
           hasTopic: (id) => living.has(id),
         },
       );

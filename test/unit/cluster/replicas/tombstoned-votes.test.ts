@@ -46,6 +46,7 @@ test('a broker keeps its Raft vote for a deleted partition until it has stored a
         {
           wanted: () => wanted,
           metadata: () => metadata.span,
+          takeMentionEnds: () => () => metadata.span.end,
           hasTopic: () => false,
         },
       );
