@@ -33,7 +33,7 @@ const NOTES = `
 - Only record batch format v2 is supported. Older message sets are rejected with UNSUPPORTED_FOR_MESSAGE_FORMAT.
 - An int64 field may have any value, but values beyond ±(2^53 - 1) are clamped to that range. A larger committed offset is
   therefore stored as 2^53 - 1.
-- Tools derive the broker's version from the \`metadata.version\` feature, so ApiVersions 4 and later report the level of
+- Tools derive the broker's version from the \`metadata.version\` feature, so ApiVersions 3 and later report the level of
   Kafka 4.0, or of 3.9 until an upgrade has been finalized.
 - The same requests work [over WebSocket](../reference/websocket-protocol.md#the-subprotocol-kafka), even on a broker without a
   \`kafka.port\`.

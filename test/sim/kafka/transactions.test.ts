@@ -380,7 +380,9 @@ test('until the upgrade is finalized, transactions are rejected with an error th
         minVersionLevel: 25,
         maxVersionLevel: 25,
       });
-      expect(await features(3)).toEqual([]);
+      expect(await features(3)).toEqual(await features(4));
+      const { supportedFeatures } = await client.raw.ask('ApiVersions', 3, SOFTWARE);
+      expect(supportedFeatures.map(({ name }) => name)).toEqual(['metadata.version']);
     },
     { metadataLevel: 4 },
   ));

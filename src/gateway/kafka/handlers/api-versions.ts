@@ -12,11 +12,10 @@ import { NO_ERROR } from '../error-codes.ts';
 const SOFTWARE = /^[a-zA-Z0-9](?:[a-zA-Z0-9.-]*[a-zA-Z0-9])?$/;
 
 /**
- * The response includes the feature flags only from this ApiVersions version on. Older clients
- * would fail on a feature whose minimum version is 0 (KAFKA-17011), and they do not use these
- * features anyway.
+ * Clients of older versions fail on a supported range that begins at 0 (KAFKA-17011). As in Kafka,
+ * they still get all finalized features.
  */
-const FEATURES_FROM = 4;
+const ZERO_RANGES_FROM = 4;
 /**
  * The `metadata.version` values of Kafka 3.9 and 4.0. The broker reports one of them, because tools
  * such as Kafbat UI use it to detect the Kafka version, and disable features if it is missing. The
@@ -78,5 +77,8 @@ export const apiVersions: Handler<'ApiVersions'> = async (
   });
   const withoutGroups = broker.hasTransactions() ? WITH_TRANSACTIONS : BEFORE_TRANSACTIONS;
   const features = hasGroups ? WITH_GROUPS : withoutGroups;
-  return { errorCode: NO_ERROR, apiKeys, ...(version >= FEATURES_FROM && features) };
+  const supportedFeatures = features.supportedFeatures.filter(
+    ({ minVersion }) => minVersion > 0 || version >= ZERO_RANGES_FROM,
+  );
+  return { errorCode: NO_ERROR, apiKeys, ...features, supportedFeatures };
 };
