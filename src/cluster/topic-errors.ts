@@ -16,6 +16,21 @@ const FIRST_USES: ReadonlyMap<string, string> = new Map([
   [STREAM_TABLE_TOPIC, 'checkpoint of durable streams'],
 ]);
 
+/**
+ * Creates an error of which one request can cause thousands. Capturing their stacks took a quarter
+ * of the time of such a request, and only the name and message reach the client.
+ */
+export function withoutStack(create: () => BrokerError): BrokerError {
+  const v8 = Error as unknown as { stackTraceLimit: number };
+  const { stackTraceLimit } = v8;
+  v8.stackTraceLimit = 0;
+  try {
+    return create();
+  } finally {
+    v8.stackTraceLimit = stackTraceLimit;
+  }
+}
+
 export function unknownTopic(
   image: Pick<MetadataImage, 'entries'>,
   name: string,

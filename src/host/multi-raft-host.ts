@@ -436,11 +436,7 @@ export class MultiRaftHost {
     const { replicas, failures } = this;
     const isKnown = (key: PartitionKey): boolean =>
       replicas.has(key) || failures.ofOpening(key) !== undefined;
-    return this.files.findLeft(
-      wanted,
-      { isKnown, isOpen: (key) => replicas.has(key) },
-      mentionEnd,
-    );
+    return this.files.findLeft(wanted, { isKnown, isOpen: (key) => replicas.has(key) }, mentionEnd);
   }
 
   /**

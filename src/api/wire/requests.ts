@@ -177,7 +177,7 @@ export function describeTopicsRequestFromWire(
   if (wire.all) return undefined;
   const names = wire.names ?? [];
   if (names.length > NAMES_MAX) throw invalid(`A request can name at most ${NAMES_MAX} topics.`);
-  return names;
+  return [...new Set(names)];
 }
 
 export const createTopicRequest = {
@@ -194,6 +194,8 @@ export const createTopicRequest = {
   },
   fromWire(wire: flotilla.v1.CreateTopicRequest.$Properties): CreateTopicRequest {
     const { partitionCount, replicationFactor } = wire;
+    if (Object.keys(wire.configs ?? {}).length > NAMES_MAX)
+      throw invalid('Too many config names in one request.');
     return {
       name: wire.name ?? '',
       ...(typeof partitionCount === 'number' ? { partitionCount } : {}),

@@ -24,6 +24,8 @@ export interface Definition<Request, Answer> {
   subjectOf?(request: NoInfer<Request>): Resource;
   readonly request: PartialForm<WireRequest, Request>;
   readonly answer: WireForm<WireAnswer, Answer>;
+  /** Replaces `ENTRIES_MAX` as the limit on the lists of a request that arrives over a socket. */
+  readonly entriesMax?: number;
   /**
    * An access token may limit the caller to certain record keys. Operations on individual records,
    * such as scheduled records, use this function to add that limit to the request.

@@ -5,6 +5,7 @@
 import { MalformedBytes } from '../../base/byte-reader.ts';
 import { decodeMetadataRequest } from '../../metadata/controller-requests.ts';
 import { BrokerError } from '../../model/errors.ts';
+import { withinListLimit } from '../../model/list-limits.ts';
 import { UNKNOWN_KIND } from '../../model/parsed-messages.ts';
 import { guarded } from '../../protocol/client-frame.ts';
 import { flotilla } from '../../protocol/generated/cluster.js';
@@ -26,7 +27,7 @@ export async function administer(
   bytes: Uint8Array,
 ): Promise<Uint8Array> {
   const { operation, request } = readOperation(bytes);
-  const response = await broker.ask(operation, request);
+  const response = await broker.ask(operation, withinListLimit(request, operation.entriesMax));
   return ClusterResponse.encode(operation.answer.toWire(response)).finish();
 }
 

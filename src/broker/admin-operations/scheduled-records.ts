@@ -13,6 +13,9 @@ import {
 import { operation } from './define-admin-operation.ts';
 import { responseIn, DONE, requestIn } from './codecs.ts';
 
+/** Records are data, which the size of a request limits first. */
+const RECORDS_AND_HEADERS_MAX = 250_000;
+
 /**
  * Scheduling or canceling a record is a data operation, like a produce request, so it does not
  * appear in the audit log.
@@ -23,6 +26,7 @@ export const scheduleRecords = operation({
   subjectOf: topicOf,
   request: requestIn('scheduleRecords', scheduleFromWire, scheduleToWire),
   answer: DONE,
+  entriesMax: RECORDS_AND_HEADERS_MAX,
   restrict: (request, access) => withAllowedKeys(request, access, 'write'),
   execute: (broker, request) => broker.scheduling.schedule(request),
 });
@@ -35,6 +39,7 @@ export const cancelScheduled = operation({
   needs: 'write',
   subjectOf: topicOf,
   request: requestIn('cancelScheduled', cancelFromWire, cancelToWire),
+  entriesMax: RECORDS_AND_HEADERS_MAX,
   answer: responseIn(
     'cancelledIds',
     ({ ids }): readonly string[] => ids ?? [],

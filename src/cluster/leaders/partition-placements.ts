@@ -10,7 +10,7 @@ import {
   type PartitionId,
   type TopicPartition,
 } from '../../model/topic-partition.ts';
-import { unknownTopic } from '../topic-errors.ts';
+import { unknownTopic, withoutStack } from '../topic-errors.ts';
 import type { LeaderLookup } from './leader-lookup.ts';
 import { METADATA_PARTITION, type MetadataPartition } from '../metadata/metadata-partition.ts';
 import type { MetadataGate } from '../metadata/metadata-gate.ts';
@@ -65,9 +65,12 @@ export class PartitionPlacements {
     if (placement === undefined) {
       throw (
         this.modules.gate.error() ??
-        new BrokerError(
-          'UNKNOWN_TOPIC_OR_PARTITION',
-          `Topic "${tp.topic}" has partitions 0 to ${topic.partitions.length - 1}, not ${tp.partition}.`,
+        withoutStack(
+          () =>
+            new BrokerError(
+              'UNKNOWN_TOPIC_OR_PARTITION',
+              `Topic "${tp.topic}" has partitions 0 to ${topic.partitions.length - 1}, not ${tp.partition}.`,
+            ),
         )
       );
     }
@@ -83,7 +86,9 @@ export class PartitionPlacements {
     const stale = gate.error();
     if (stale !== undefined) return stale;
     if (lookup.known(METADATA_PARTITION) !== undefined)
-      return unknownTopic(this.modules.metadata.image, name, config?.streamsTopic);
+      return withoutStack(() =>
+        unknownTopic(this.modules.metadata.image, name, config?.streamsTopic),
+      );
     return new BrokerError(
       'LEADER_NOT_AVAILABLE',
       `This broker receives no updates of the cluster metadata, so it does not know whether topic "${name}" exists; try another broker, or check the cluster with: npx flotilla cluster health`,

@@ -74,6 +74,10 @@ export interface CallContext {
   readonly shareSessions: ShareSessions;
   /** Wall clock, ms since 1970. */
   readonly now: () => number;
+  /** Logs why a request was refused. */
+  readonly refused: (why: Error) => void;
+  /** Lets the broker's other work run. */
+  readonly nextTurn: () => Promise<void> | undefined;
   /** Aborted when the client disconnects. */
   readonly gone: AbortSignal;
   /**

@@ -60,6 +60,7 @@ import { SaslAuthenticator } from './sasl-authenticator.ts';
 import type { KafkaMeter } from './listener-metrics.ts';
 import { ReadAhead } from './read-ahead.ts';
 import type { ConnectionTransactions, LateRequests } from './late-requests.ts';
+import { isLongRequest } from './request-lists.ts';
 import { ResponseQueue } from './response-queue.ts';
 import { isLongPoll, RequestOrder } from './request-order.ts';
 import type { ShareSessions } from './share-sessions.ts';
@@ -162,6 +163,8 @@ export class KafkaSession implements ConnectionHandlers {
    * Such requests can safely be dropped without a response.
    */
   private waits = 0;
+  /** These hold far more memory than their bytes, so the session stops reading at the second. */
+  private longRequests = 0;
   private requestBytes = 0;
   private lastRequestBytes = 0;
   private readonly idleTimeout: IdleTimeout;
@@ -290,8 +293,8 @@ export class KafkaSession implements ConnectionHandlers {
   }
 
   /**
-   * Logs why a request was rejected, as Kafka does, because the protocol has no response that could
-   * report the error to the client.
+   * Logs why a request was rejected, as Kafka does, because the protocol often has no response that
+   * could tell the client why.
    */
   refused(why: Error): void {
     const { remote } = this.connection;
@@ -389,6 +392,8 @@ export class KafkaSession implements ConnectionHandlers {
   /** Like Kafka, responds with the throttle time, and reads no more until it has passed (KIP-219). */
   private begin(request: KafkaRequest, bytes: number): void {
     this.modules.meter.requested(request.name);
+    const isLong = isLongRequest(request);
+    if (isLong) this.longRequests += 1;
     const { throttle } = this;
     const clientId = request.clientId ?? '';
     const isFetch = request.name === 'Fetch' || request.name === 'ShareFetch';
@@ -408,7 +413,8 @@ export class KafkaSession implements ConnectionHandlers {
       const takenMs = this.modules.clock.monotonic() - startedMs;
       return response;
     });
-    this.follow(answered, {
+    const settled = isLong ? answered.finally(() => (this.longRequests -= 1)) : answered;
+    this.follow(settled, {
       bytes,
       waits: isLongPoll(request) ? 1 : 0,
       room: () => room,
@@ -504,6 +510,8 @@ export class KafkaSession implements ConnectionHandlers {
       shareSessions: this.modules.shareSessions,
       transactions: this.transactions,
       now: () => this.modules.clock.now(),
+      refused: (why) => this.refused(why),
+      nextTurn: () => this.modules.clock.nextTurn?.(),
       gone: this.disconnected.signal,
       leaving: this.leaving.signal,
       isThrottled,
@@ -533,6 +541,7 @@ export class KafkaSession implements ConnectionHandlers {
       this.state === 'draining' ||
       this.replies.openCount >= limits.requestsInFlightMax ||
       this.requestBytes >= limits.bytesInFlightMax ||
+      this.longRequests > 1 ||
       this.outbox.isCongested ||
       this.throttle.isWaiting ||
       isOverBudget;

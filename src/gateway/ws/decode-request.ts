@@ -1,4 +1,8 @@
+import { decodeGroupRequest } from '../../api/group/codec.ts';
+import type { GroupRequest } from '../../api/group/requests.ts';
 import { BrokerError } from '../../model/errors.ts';
+import { withinListLimit } from '../../model/list-limits.ts';
+import { showTopicPartition } from '../../model/topic-partition.ts';
 import type { ClientFrame, RequestKind } from '../../protocol/client-frame.ts';
 import type { ClientMessage } from '../../protocol/fragmented-client-message.ts';
 import type { SessionLimits } from './limits.ts';
@@ -17,6 +21,15 @@ export function decodeRequest(
   const recordBytes = frame.produce?.records?.length ?? 0;
   checkSize(message.size - recordBytes, limits.requestBytesMax);
   return frame;
+}
+
+/** A group or partition that is named several times gets one response. */
+export function admitGroupRequest(bytes: Uint8Array): GroupRequest {
+  const request = withinListLimit(decodeGroupRequest(bytes));
+  if ('groupIds' in request) return { ...request, groupIds: [...new Set(request.groupIds)] };
+  if (!('partitions' in request) || request.partitions === undefined) return request;
+  const partitions = new Map(request.partitions.map((tp) => [showTopicPartition(tp), tp]));
+  return { ...request, partitions: [...partitions.values()] };
 }
 
 function checkSize(bytes: number, bytesMax: number): void {

@@ -5,8 +5,9 @@ import { administer } from '../../broker/admin-operations/dispatch.ts';
 import * as requests from '../../api/wire/requests.ts';
 import { partitionDescription } from '../../api/wire/replica-description-codec.ts';
 import * as responses from '../../api/wire/responses.ts';
-import { decodeGroupRequest, encodeGroupResponse } from '../../api/group/codec.ts';
+import { encodeGroupResponse } from '../../api/group/codec.ts';
 import type { BrokerError } from '../../model/errors.ts';
+import { withinListLimit } from '../../model/list-limits.ts';
 import type { Clock } from '../../platform/clock.ts';
 import {
   encodeFetchResponse,
@@ -23,6 +24,7 @@ import { brokerThrough, clusterThrough, type ClientRoute } from '../advertised-b
 import type { ConnectionReaders } from '../key-filters/connection-readers.ts';
 import { retryAdminChange } from '../retry-admin-change.ts';
 import type { BudgetedFetches } from './budgeted-fetches.ts';
+import { admitGroupRequest } from './decode-request.ts';
 import type { SessionLimits } from './limits.ts';
 
 /**
@@ -133,14 +135,16 @@ export async function handleOperation(
     }
     case 'group': {
       const { signal, host } = context;
-      const requested = decodeGroupRequest(frame.group!);
+      const requested = admitGroupRequest(frame.group!);
       const request =
         'clientHost' in requested ? { ...requested, clientHost: `/${host}` } : requested;
       const response = await broker.group(request, { signal, returnsSoon: true });
       return encodeResponse(frame.correlationId, { group: encodeGroupResponse(response) });
     }
     case 'transaction': {
-      const response = await broker.transaction(decodeTransactionRequest(frame.transaction!));
+      const response = await broker.transaction(
+        withinListLimit(decodeTransactionRequest(frame.transaction!)),
+      );
       return encodeResponse(frame.correlationId, {
         transaction: encodeTransactionResponse(response),
       });

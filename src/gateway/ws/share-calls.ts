@@ -5,6 +5,7 @@
  */
 import type { BrokerApi, ShareApi } from '../../api/broker-api.ts';
 import { BrokerError } from '../../model/errors.ts';
+import { withinListLimit } from '../../model/list-limits.ts';
 import { encodeResponse } from '../../protocol/client-frame.ts';
 import { decodeShareRequest, encodeShareResponse } from '../../api/share/codec.ts';
 import { memberKey, type ShareRequest } from '../../api/share/requests.ts';
@@ -46,7 +47,7 @@ export class ShareCalls {
    */
   admit(bytes: Uint8Array): ShareRequest {
     const { host, waitMsMax, fetchShare } = this.session;
-    const request = decodeShareRequest(bytes);
+    const request = withinListLimit(decodeShareRequest(bytes));
     if (request.kind === 'heartbeat') return { ...request, clientHost: `/${host}` };
     if (request.kind !== 'fetch') return request;
     const bytesMax = fetchShare(request.bytesMax);

@@ -52,7 +52,10 @@ export class TombstonedPartitions {
    * Does the same for the tombstones of earlier starts. `mentionEnd` is an offset from which the
    * metadata log no longer mentions the topic.
    */
-  storedFilesGone(isGone: (key: PartitionKey) => boolean, mentionEnd: (topicId: Uuid) => number): void {
+  storedFilesGone(
+    isGone: (key: PartitionKey) => boolean,
+    mentionEnd: (topicId: Uuid) => number,
+  ): void {
     for (const key of this.hardState.keys()) {
       if (this.has(key) && !this.deletedAt.has(key) && isGone(key))
         this.filesGone(key, mentionEnd(key.slice(0, key.indexOf(':')) as Uuid));

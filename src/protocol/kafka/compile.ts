@@ -155,7 +155,30 @@ function isFallback({ type, fallback }: Field, value: unknown): boolean {
   return (Array.isArray(value) || value instanceof Uint8Array) && value.length === 0;
 }
 
-function listCodec(element: Codec, { flexible, nullable }: Form): Codec<readonly unknown[] | null> {
+/**
+ * A list that is encoded as it grows, so that a long response takes neither one long turn of the
+ * event loop nor an object for each of its entries. A draft may have one in place of an array.
+ */
+export class EncodedList {
+  length = 0;
+  readonly writer = new WireWriter();
+  private readonly element: Codec;
+
+  constructor({ type }: Field, version: number, flexible: boolean) {
+    invariant(type.kind === 'list', 'the field is a list');
+    this.element = compileType(type.element, version, { flexible, nullable: false });
+  }
+
+  append(elements: readonly unknown[]): void {
+    for (const each of elements) this.element.write(this.writer, each);
+    this.length += elements.length;
+  }
+}
+
+function listCodec(
+  element: Codec,
+  { flexible, nullable }: Form,
+): Codec<readonly unknown[] | EncodedList | null> {
   invariant(element.minBytes > 0, 'list elements have a nonzero size');
   return {
     minBytes: flexible ? 1 : 4,
@@ -172,7 +195,9 @@ function listCodec(element: Codec, { flexible, nullable }: Form): Codec<readonly
       const count = value === null ? -1 : value.length;
       if (flexible) writer.unsignedVarint(count + 1);
       else writer.int32(count);
-      for (const each of value ?? []) element.write(writer, each);
+      if (value instanceof EncodedList)
+        for (const chunk of value.writer.chunks()) writer.bulk(chunk);
+      else for (const each of value ?? []) element.write(writer, each);
     },
   };
 }

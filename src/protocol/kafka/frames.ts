@@ -20,7 +20,7 @@ import {
 } from './api-registry.ts';
 import { scalarCodec } from './scalar-codecs.ts';
 import { isWithin } from './api-version-range.ts';
-import { WireReader } from './wire-reader.ts';
+import { REQUEST_ELEMENTS_MAX, WireReader } from './wire-reader.ts';
 import { WireWriter } from './wire-writer.ts';
 
 /** The fields of a request header that are needed to encode the response. */
@@ -67,6 +67,7 @@ const TAGGED_FIELDS = compileStruct({}, 0, true);
  */
 export function decodeRequest(frame: Uint8Array): KafkaRequest | UnknownRequest {
   const reader = new WireReader(frame);
+  reader.elementsMax = REQUEST_ELEMENTS_MAX;
   const key = reader.int16();
   const version = reader.int16();
   const correlationId = reader.int32();

@@ -10,6 +10,8 @@ export const STRING_BYTES_MAX = 0x7fff;
  * wire but about 100 bytes in memory, so without a limit a 100 MiB frame could allocate gigabytes.
  */
 export const ELEMENTS_MAX = 1_000_000;
+/** The same for a request, which a broker decodes in one turn of its event loop. */
+export const REQUEST_ELEMENTS_MAX = 120_000;
 
 /**
  * Keeps a leading byte order mark, so that a client gets back exactly the topic name that it sent.
@@ -20,7 +22,8 @@ const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
  * Reads the variable-length types of the Kafka protocol. No length may exceed the remaining input.
  */
 export class WireReader extends ByteReader {
-  private elementsLeft = ELEMENTS_MAX;
+  elementsMax = ELEMENTS_MAX;
+  private elements = 0;
 
   /** At most 5 bytes and 32 bits. As in Kafka, non-minimal encodings are accepted. */
   unsignedVarint(): number {
@@ -75,7 +78,8 @@ export class WireReader extends ByteReader {
     if (count * bytesEach > this.remaining) {
       throw new MalformedBytes(`a list of ${count} elements in ${this.remaining} bytes`);
     }
-    this.elementsLeft -= count;
-    if (this.elementsLeft < 0) throw new MalformedBytes(`more than ${ELEMENTS_MAX} list elements`);
+    this.elements += count;
+    if (this.elements > this.elementsMax)
+      throw new MalformedBytes(`more than ${this.elementsMax} list elements`);
   }
 }

@@ -20,9 +20,7 @@ type Draft = ResponseDraft<'ConsumerGroupDescribe'>['groups'][number];
 const [CLASSIC_MEMBER, CONSUMER_MEMBER] = [0, 1];
 
 export const consumerGroupDescribe: Handler<'ConsumerGroupDescribe'> = async ({ body }, at) => {
-  const { includeAuthorizedOperations } = body;
-  // Without deduplication, a small request could ask for a million copies of a large group.
-  const groupIds = [...new Set(body.groupIds)];
+  const { groupIds, includeAuthorizedOperations } = body;
   const { groups } = await at.broker.group({ kind: 'describe', groupIds }, WAIT_FOR_COORDINATOR);
   const drafts = groups.map((group): Draft => {
     try {

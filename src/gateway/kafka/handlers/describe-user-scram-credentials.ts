@@ -3,6 +3,7 @@ import { listUsers } from '../../../broker/admin-operation-registry.ts';
 import { BrokerError } from '../../../model/errors.ts';
 import { SCRAM_MECHANISMS, type UserEntry } from '../../../model/scram-user-credentials.ts';
 import type { ResponseDraft } from '../../../protocol/kafka/api-registry.ts';
+import { isNamedTwice } from '../deduplicate-topic-names.ts';
 import type { Handler } from '../handler-types.ts';
 import { kafkaError, NO_ERROR } from '../error-codes.ts';
 
@@ -16,10 +17,11 @@ export const describeUserScramCredentials: Handler<'DescribeUserScramCredentials
     const known = byUser(await broker.ask(listUsers, {}));
     const requested = (body.users ?? []).map(({ name }) => name);
     const names = requested.length === 0 ? [...known.keys()] : [...new Set(requested)];
-    const results = names.map((user) => {
-      const isDuplicate = requested.indexOf(user) !== requested.lastIndexOf(user);
-      return { user, ...describe(user, isDuplicate, known.get(user)) };
-    });
+    const isTwice = isNamedTwice(requested);
+    const results = names.map((user) => ({
+      user,
+      ...describe(user, isTwice(user), known.get(user)),
+    }));
     return { errorCode: NO_ERROR, results };
   } catch (error) {
     return { ...kafkaError(error), results: [] };

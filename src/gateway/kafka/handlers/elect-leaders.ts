@@ -92,9 +92,9 @@ async function elect(tp: TopicPartition, type: number, broker: LocalBroker): Pro
 }
 
 async function leadershipOf(tp: TopicPartition, broker: LocalBroker): Promise<PartitionLeadership> {
-  const [topic] = await broker.describeTopics([tp.topic]);
+  const [topic] = await broker.describeTopics([tp.topic], { only: [tp.partition] });
   if (topic?.error !== undefined) throw errorNamed(topic.error);
-  const partition = topic?.partitions[tp.partition];
+  const partition = topic?.partitions[0];
   if (partition === undefined) throw new BrokerError('UNKNOWN_TOPIC_OR_PARTITION');
   return partition;
 }
