@@ -1,6 +1,6 @@
 /**
- * Corrects the due times of delays that counted from the later of two clocks that disagree
- * (`ClusterTime.startOfDelay`).
+ * Corrects the due times of delays that began while two clocks disagreed. They count from the
+ * later one (`ClusterTime.startOfDelay`), and delivery waits for the earlier one.
  *
  * The leader also measures such a delay on its monotonic clock, which a pause can only hold back. It
  * stores the record again with an earlier due time once that delay has passed, or the clocks agree.
@@ -69,7 +69,7 @@ export class LateDelays {
   private async check(): Promise<void> {
     const { clock, clusterTime } = this.modules;
     const { earliestMs } = await clusterTime.read();
-    const { isSettled } = clusterTime;
+    const isSettled = clusterTime.isSettled && !clusterTime.isOpen;
     const fromMs = isSettled ? clusterTime.startOfDelay() : earliestMs;
     const nowMs = clock.monotonic();
     const corrections: Correction[] = [];

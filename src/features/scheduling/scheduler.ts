@@ -220,7 +220,7 @@ export class Scheduler {
       if (version > 0 && !hasNewId && !state.reservations.isReserved(keys.get(id)!, version))
         return { conflict: version };
     }
-    const mayBeLate = !('atMs' in time) && this.modules.clusterTime.usesLaterClock;
+    const mayBeLate = !('atMs' in time) && this.modules.clusterTime.isOpen;
     const headers = mayBeLate ? lateDelayHeaders(time.delayMs) : [];
     const writes = batches.map(({ batch, token }) => ({
       batch,

@@ -94,17 +94,19 @@ describe('on two machines', () => {
   const options = { brokers: 3, machineOf: (id: number) => (id === 3 ? 'small' : 'large') };
   const ids = Array.from({ length: 12 }, (_, at) => message(`id${at}`));
 
-  test.each([HOUR_MS, 30 * DAY_MS])('a clock that jumps %i ms ahead changes no delay', (aheadMs) =>
-    withMails(options, async ({ broker, simulation, sleep }) => {
-      await sleep(5000);
-      simulation.skewOf(hostOf(3)).wallMs = aheadMs;
-      await sleep(6000);
-      await schedule(broker, 20_000, ids);
-      await sleep(17_000);
-      expect(await valuesIn(broker)).toEqual([]);
-      await sleep(5000);
-      expect(await valuesIn(broker)).toHaveLength(ids.length);
-    }),
+  test.each([HOUR_MS, 30 * DAY_MS, -HOUR_MS])(
+    'a clock that jumps by %i ms changes no delay',
+    (aheadMs) =>
+      withMails(options, async ({ broker, simulation, sleep }) => {
+        await sleep(5000);
+        simulation.skewOf(hostOf(3)).wallMs = aheadMs;
+        await sleep(6000);
+        await schedule(broker, 20_000, ids);
+        await sleep(17_000);
+        expect(await valuesIn(broker)).toEqual([]);
+        await sleep(aheadMs > 0 ? 5000 : 8000);
+        expect(await valuesIn(broker)).toHaveLength(ids.length);
+      }),
   );
 
   test.each([-HOUR_MS, -30 * DAY_MS])(
