@@ -15,6 +15,8 @@ import {
 } from '../../broker/admin-operation-registry.ts';
 import type { BrokerConfig } from '../../config/resolved-config.ts';
 import { MOVES_MAX } from '../../metadata/reassign-partitions.ts';
+import { isOwnTopic } from '../../model/topic-partition.ts';
+import type { BalanceRange } from '../../metadata/plan-replica-balancing.ts';
 import { BALANCE_REASON } from '../../metadata/reassignment-reasons.ts';
 import { planBalance, wantedOf } from '../../metadata/plan-replica-balancing.ts';
 import { NodeDisk } from '../../nodejs/node-disk.ts';
@@ -190,11 +192,13 @@ function balancer(
   { broker, logger }: EnrollmentModules,
 ): () => Promise<string | undefined> {
   const isDisabled = !first.autoBalance && first.origins['auto.balance'] !== 'default';
+  let range: BalanceRange | undefined;
   let stable = { brokers: 0, sinceMs: 0 };
   const balance = async (): Promise<string | undefined> => {
     const moving = await broker.ask(listMoves, {});
     const { brokers } = await broker.ask(listBrokers, {});
-    const connected = (await broker.describeCluster()).brokers
+    const cluster = await broker.describeCluster();
+    const connected = cluster.brokers
       .filter(({ isConnected }) => isConnected)
       .map(({ nodeId }) => nodeId);
     const blocker = balancingBlocker(brokers, connected, moving.length);
@@ -205,7 +209,13 @@ function balancer(
       return blocker ?? 'Waiting for more brokers to join.';
     }
     const { placements, eligibleBrokers } = await placementsIn(broker);
-    const range = await pendingBalanceRange(first.dataDir);
+    // A machine that joined without --brokers is still new, as long as it has no user's replica.
+    const { machineOf } = eligibleBrokers;
+    const hasReplicas = placements.some(
+      ({ topic, replicas }) =>
+        !isOwnTopic(topic) && replicas.some((id) => machineOf(id) === machineOf(cluster.nodeId)),
+    );
+    range ??= hasReplicas ? await pendingBalanceRange(first.dataDir) : 'cluster';
     const moves = wantedOf(planBalance(placements, eligibleBrokers, range));
     if (moves.length === 0) return undefined;
     await broker.ask(movePartitions, { moves: moves.slice(0, MOVES_MAX), reason: BALANCE_REASON });

@@ -224,10 +224,10 @@ it(
   },
 );
 
-it(
-  'a converted machine keeps its amount of data, and a new machine gets its share',
+it.each(['join', 'start'])(
+  'a converted machine keeps its amount of data, and a new machine gets its share with --brokers in its %s',
   { timeout: 400_000 },
-  async () => {
+  async (first) => {
     await using cluster = await ClusterProcesses.start({ brokers: 2, waitMsMax: WAIT_MS });
     await cluster.ask((client) =>
       client.createTopic({ name: TOPIC, partitionCount: 20, replicationFactor: 1 }),
@@ -252,12 +252,21 @@ it(
 
     const { configPath, logPath, dataPath } = spare.place(1);
     rmSync(dataPath, { recursive: true });
-    const joining = new BrokerChild({
-      command: await builtCommand(),
-      configPath,
-      logPath,
-      args: ['broker', 'join', '--join', cluster.urls.join(), '--stop-with-stdin', ...args],
-    });
+    const command = await builtCommand();
+    const child = (...words: string[]) =>
+      new BrokerChild({
+        command,
+        configPath,
+        logPath,
+        args: ['broker', ...words, '--stop-with-stdin'],
+      });
+    const join = ['join', '--join', cluster.urls.join()];
+    if (first === 'start') {
+      const alone = child(...join);
+      await replicaCounts('5,10,5,0').finally(() => alone.signal('SIGTERM'));
+      await alone.ended;
+    }
+    const joining = child(...(first === 'start' ? ['start'] : join), ...args);
     try {
       await replicaCounts('4,4,4,4,4');
     } finally {
