@@ -9,6 +9,7 @@ import { sleep } from '../../platform/timers.ts';
 import type { AdminQuery, OperationContext } from './operation-context.ts';
 import { changeEntries } from './change-entries.ts';
 import { operation } from './define-admin-operation.ts';
+import { rejectProtected } from './reject-protected.ts';
 import { DONE, emptyIn, requestIn, responseIn, type WireRequest } from './codecs.ts';
 import { readJson, textIn } from '../../cluster/broker-query.ts';
 
@@ -33,6 +34,14 @@ const resetOnLeader: AdminQuery<TopicPartition, true> = {
   },
   answer: async (broker, tp) => {
     const { archive, replica } = archivedReplica(broker, tp);
+    // Whatever only the archive has is lost, as in a trim.
+    const plan = await archive.repair(replica, 'plan-reset');
+    const { logStartOffset } = replica.log;
+    const dropsRecords =
+      plan.kind === 'reset'
+        ? plan.from < plan.to && (plan.from < logStartOffset || plan.to > replica.highWatermark)
+        : logStartOffset > 0;
+    if (dropsRecords) await rejectProtected(broker, tp.topic, 'trim');
     await archive.reset(replica);
     return true;
   },

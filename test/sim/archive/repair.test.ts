@@ -1,7 +1,11 @@
 // Goal: an empty or damaged archive is repaired or reported. Method: simulated brokers, whose bucket
 // loses objects. Unless a test is about the sweep, sweeps are as rare as in production.
 import { expect, test } from 'vitest';
-import { repairArchive, resetBucket } from '../../../src/broker/admin-operation-registry.ts';
+import {
+  repairArchive,
+  resetArchive,
+  resetBucket,
+} from '../../../src/broker/admin-operation-registry.ts';
 import { ArchiveReader } from '../../../src/cli/restore/archive-reader.ts';
 import { checkArchive } from '../../../src/cli/restore/verify-archive-checksums.ts';
 import { describeRepair } from '../../../src/cli/archive-repair-text.ts';
@@ -360,4 +364,17 @@ test('a store that rejects every update of a head is reported, and no other brok
     expect(world.logLines.join()).toMatch(
       /archive-upload-failed.*although the head has not changed/,
     );
+  }));
+
+test('a reset of a protected topic is refused if only the archive has some records', () =>
+  withArchive({}, async (world) => {
+    const configs = { ...TIERED, 'delete.topic.enable': 'false' };
+    await archive(world, { ...configs, 'local.retention.bytes': '-1' });
+    await world.broker.ask(resetArchive, ORDERS);
+    await world.broker.alterTopicConfig('orders', configs);
+    await world.until('segments are dropped', () => world.localStart('orders') > 60);
+    await expect(world.broker.ask(resetArchive, ORDERS)).rejects.toThrow('protected');
+    expect(await world.read('orders')).toHaveLength(80);
+    world.bucket.objects.delete(`${await world.prefix('orders')}head`);
+    await expect(world.broker.ask(resetArchive, ORDERS)).rejects.toThrow('protected');
   }));
