@@ -1,6 +1,6 @@
 /** Readable messages for the error codes of failed TLS connections in Node and OpenSSL. */
 
-const FOREIGN = 'comes from an authority (CA) that is not trusted here';
+export const FOREIGN = 'comes from an authority (CA) that is not trusted here';
 
 const CERTIFICATE_FAULTS: Readonly<Record<string, string>> = {
   CERT_HAS_EXPIRED: 'has expired, or its authority (CA) has',

@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { createSecureContext } from 'node:tls';
 import type { TLSOptions } from '../../client/types/tls.ts';
-import { certificateFault } from '../../model/tls-errors.ts';
+import { certificateFault, FOREIGN } from '../../model/tls-errors.ts';
 import { NotText, textOf } from '../../base/decode-text.ts';
 import { CliError } from '../cli-error.ts';
 import { shellOf } from '../output/platform-shell-commands.ts';
@@ -92,17 +92,16 @@ export function tlsFaultIn(cause: unknown): TlsFault | undefined {
     // from there.
     const code = /\(([\w ]+)\)\.$/.exec(failure)?.[1] ?? '';
     if (certificateFault({ code }) === undefined && !OTHERS.test(code)) continue;
-    const next = NEXT_STEPS.find(([pattern]) => pattern.test(failure))?.[1];
-    return { sentence: failure, next };
+    return { sentence: failure, next: nextStepFor(code) };
   }
   return undefined;
 }
 
 const OTHERS = /^(?:ERR_SSL_|EPROTO|socket hang up)/;
-const NEXT_STEPS: readonly (readonly [sentence: RegExp, next: string])[] = [
-  [
-    /not trusted here/,
-    `specify its CA certificate: ${shellOf().setPaths({ FLOTILLA_CA: 'certificates/ca.pem' })}`,
-  ],
-  [/wants a certificate/, 'specify a client certificate with FLOTILLA_CERT and FLOTILLA_KEY'],
-];
+
+function nextStepFor(code: string): string | undefined {
+  if (code.endsWith('CERTIFICATE_REQUIRED'))
+    return 'specify a client certificate with FLOTILLA_CERT and FLOTILLA_KEY';
+  if (certificateFault({ code }) !== FOREIGN) return undefined;
+  return `specify its CA certificate: ${shellOf().setPaths({ FLOTILLA_CA: 'certificates/ca.pem' })}`;
+}

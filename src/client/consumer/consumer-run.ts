@@ -185,7 +185,7 @@ export class ConsumerRun {
 
   seek(tp: TopicPartition, start: FeedStart): void {
     const { ownership, options } = this;
-    if (ownership.awaits?.(tp) || !ownership.consumption?.seek(tp, start)) {
+    if (ownership.awaits(tp) || !ownership.consumption?.seek(tp, start)) {
       options.seeks.set(tp, start);
     }
   }

@@ -131,6 +131,10 @@ export abstract class GroupOwnership<Session extends ActiveSession>
     await this.session?.committer.all();
   }
 
+  awaits(_tp: TopicPartition): boolean {
+    return false;
+  }
+
   async commit(offsets: readonly OffsetToCommit[]): Promise<void> {
     const { session } = this;
     if (session === undefined) throw protocolError('REBALANCE_IN_PROGRESS');

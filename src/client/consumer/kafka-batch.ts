@@ -51,7 +51,10 @@ export class KafkaBatch implements Batch {
     const batches = await Promise.all(
       this.taken.batches.map(async (batch) => ({
         ...batch,
-        bytes: await decompressBatch(batch.bytes, this.toBytes, bytesMax),
+        bytes: await decompressBatch(batch.bytes, this.toBytes, bytesMax).catch((error: Error) => {
+          error.message += ` It is in ${this.topic}/${this.partition}, and the next one begins at offset ${batch.end}.`;
+          throw error;
+        }),
       })),
     );
     this.taken = { ...this.taken, batches };

@@ -11,10 +11,15 @@ import { TopicPartitionMap } from './topic-partition-map.ts';
 
 export class ManualAssignment implements Ownership {
   private readonly host: OwnershipHost;
+  readonly offsets = undefined;
   consumption: OwnedPartitions | undefined;
 
   constructor({ host }: OwnershipOptions) {
     this.host = host;
+  }
+
+  awaits(): boolean {
+    return false;
   }
 
   async start(): Promise<void> {

@@ -62,9 +62,11 @@ export interface Ownership {
   /** The object that fetches and processes the partitions that this consumer currently owns. */
   readonly consumption: OwnedPartitions | undefined;
   /** Undefined for partitions that the application has assigned itself. */
-  readonly offsets?: {
-    fetch(partitions: TopicPartition[], isWanted: () => boolean): Promise<PartitionStart[]>;
-  };
+  readonly offsets:
+    | undefined
+    | {
+        fetch(partitions: TopicPartition[], isWanted: () => boolean): Promise<PartitionStart[]>;
+      };
   /** Resolves after the first assignment, or when it is clear that none will come. */
   start(): Promise<void>;
   /**
@@ -73,7 +75,7 @@ export interface Ownership {
    */
   stop(failure?: string): Promise<void>;
   /** True if a rebalance is in progress and might still assign this partition to the consumer. */
-  awaits?(tp: TopicPartition): boolean;
+  awaits(tp: TopicPartition): boolean;
   topicsChanged(change: TopicsChange): void;
   commitIfDue(): Promise<void>;
   /**

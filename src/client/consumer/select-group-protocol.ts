@@ -44,6 +44,10 @@ class NewOrClassic implements Ownership {
     return this.current.consumption;
   }
 
+  get offsets(): Ownership['offsets'] {
+    return this.current.offsets;
+  }
+
   async start(): Promise<void> {
     await this.current.start();
     await this.classicStart;
@@ -54,7 +58,7 @@ class NewOrClassic implements Ownership {
   }
 
   awaits(tp: TopicPartition): boolean {
-    return this.current.awaits?.(tp) === true;
+    return this.current.awaits(tp);
   }
 
   topicsChanged(change: TopicsChange): void {

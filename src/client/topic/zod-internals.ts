@@ -35,5 +35,10 @@ export function isSynchronous(node: ZodNode, seen = new Set<ZodNode>()): boolean
     ...CHILDREN.flatMap((name) => def[name] ?? []),
     ...Object.values(def['shape'] ?? {}),
   ];
-  return isPlain && children.every((child) => isSynchronous(child as ZodNode, seen));
+  // A format without a pattern is a function of the application.
+  return (
+    isPlain &&
+    !(def['fn'] && !def['pattern']) &&
+    children.every((child) => isSynchronous(child as ZodNode, seen))
+  );
 }

@@ -68,7 +68,7 @@ export class IncrementalOwnership extends GroupOwnership<Session> {
     this.member = new IncrementalMember(context, membership, (effect) => this.execute(effect));
   }
 
-  awaits(tp: TopicPartition): boolean {
+  override awaits(tp: TopicPartition): boolean {
     const { session } = this;
     if (session === undefined || session.owns(tp)) return false;
     return !session.hasSettled || session.grants.has(tp);

@@ -123,6 +123,9 @@ describe('a batch', () => {
     await packed.decompress();
     expect(packed.messages.map(({ value }) => String(value))).toEqual(['v'.repeat(500)]);
     const unknown = kafkaBatch(replaceRecords(plain, plain.subarray(61), 5));
+    await expect(unknown.decompress()).rejects.toThrow(
+      /\/\d+, and the next one begins at offset \d/,
+    );
     await expect(unknown.decompress()).rejects.toMatchObject({ type: 'CORRUPT_MESSAGE' });
   });
 });

@@ -22,6 +22,8 @@ it.each(PLACES)('finds code of the application at any depth (%#)', (wrap) => {
     text.superRefine(async () => void (await later())),
     text.transform(later),
     z.lazy(() => text),
+    z.stringFormat('known', later),
+    text.check(z.stringFormat('known', later)),
   ];
   expect(plain.map((inner) => check(wrap(inner)))).not.toContain(false);
   expect(others.map((inner) => check(wrap(inner)))).not.toContain(true);
