@@ -208,8 +208,8 @@
 
 # Whether a missing topic is created when a client reads or writes it, using num.partitions and
 # default.replication.factor. Kafka enables this by default. Flotilla does not, so that a
-# misspelled topic name causes an error. A deleted topic is not created again while the backup can
-# restore it.
+# misspelled topic name causes an error. A deleted topic that the backup can restore gets its
+# earlier partition count.
 # auto.create.topics.enable: false
 
 # Whether topics can be deleted. If any broker has false, only a topic that sets its own

@@ -189,7 +189,7 @@ export const SETTINGS = {
   'auto.create.topics.enable': {
     schema: z.boolean(),
     default: false,
-    doc: 'Whether a missing topic is created when a client reads or writes it, using `num.partitions` and `default.replication.factor`. Kafka enables this by default. Flotilla does not, so that a misspelled topic name causes an error. A deleted topic is not created again while the backup can restore it.',
+    doc: 'Whether a missing topic is created when a client reads or writes it, using `num.partitions` and `default.replication.factor`. Kafka enables this by default. Flotilla does not, so that a misspelled topic name causes an error. A deleted topic that the backup can restore gets its earlier partition count.',
   },
   'delete.topic.enable': {
     schema: z.boolean(),

@@ -112,13 +112,16 @@ export function rejectWhileClosed(image: MetadataImage, topicId: Uuid): void {
 export interface RestorableTopic {
   readonly topicId: string;
   readonly deletedMs: number;
+  readonly partitionCount: number;
 }
 
 /** The last deleted topic of this name that had records, while the archive keeps it. */
 export function restorableTopicOf(image: Entries, name: string): RestorableTopic | undefined {
   const topicId = readJson(image, { kind: DELETED_NAMES, key: name }) as string | undefined;
-  const upload = topicId === undefined ? undefined : deletedTopicOf(image, topicId)?.upload;
-  return upload && { topicId: topicId!, deletedMs: upload.deletedMs };
+  const deleted = topicId === undefined ? undefined : deletedTopicOf(image, topicId);
+  if (deleted?.upload === undefined) return undefined;
+  const { upload, partitionCount } = deleted;
+  return { topicId: topicId!, deletedMs: upload.deletedMs, partitionCount };
 }
 
 /** The `=` keeps an ID that starts with a dash from being taken for an option. */
@@ -138,7 +141,7 @@ export function deletedTopicError(image: Entries, name: string): BrokerError | u
   const time = new Date(deleted.deletedMs).toISOString();
   return new BrokerError(
     'UNKNOWN_TOPIC_OR_PARTITION',
-    `The topic "${name}" was deleted at ${time}. Create it to start over without its records, or restore it with: ${undoCommandOf(deleted.topicId)}`,
+    `The topic "${name}" was deleted at ${time}, so its reads and tables must be opened again once it is back. Unless its restore is under way, create it to start over without its records, or restore it with: ${undoCommandOf(deleted.topicId)}`,
   );
 }
 

@@ -7,6 +7,7 @@ import { countOf, showBytes } from '../../base/format-units.ts';
 import { dateInUtc, EPOCH_SECONDS_MIN, parseTime } from '../../model/time.ts';
 import { collectSetting } from '../option-value-parsers.ts';
 import { CliError } from '../cli-error.ts';
+import { addYesOption, confirm } from '../confirm.ts';
 import { sourceOf } from '../restore/own-archive.ts';
 import { withCluster } from '../connect/broker-urls.ts';
 import {
@@ -43,6 +44,7 @@ interface RestoreOptions extends ReadingOptions, Omit<SourceOptions, 'from'> {
   readonly newestOffsets?: boolean;
   readonly access?: boolean;
   readonly dryRun?: boolean;
+  readonly yes?: boolean;
   readonly skipDamaged?: boolean;
   readonly config?: Readonly<Record<string, string>>;
 }
@@ -61,7 +63,7 @@ const PROGRESS_EVERY_MS = 5000;
 const WAIT_NOTICE_EVERY_MS = 20_000;
 
 export function registerRestore(program: Command): void {
-  addReadingOptions(
+  const command = addReadingOptions(
     addSourceOptions(
       program
         .command('restore')
@@ -104,7 +106,8 @@ export function registerRestore(program: Command): void {
         ).conflicts('topic'),
       )
       .option('--dry-run', 'show what would be restored, and change nothing'),
-  ).action(run);
+  );
+  addYesOption(command).action(run);
 }
 
 function parseRestoreTime(text: string): number {
@@ -147,6 +150,7 @@ async function run(options: RestoreOptions): Promise<void> {
         source: await ArchiveReader.find(store, options.clusterId, ignored, preferred),
         use: retryingCalls(client),
         warn: (sentence) => printNotice(`Warning: ${sentence}`),
+        confirm: (question) => confirm(question, { ...options, refused: 'Nothing was changed.' }),
         now: Date.now,
         sleep,
         progress: progressPrinter(),

@@ -10,6 +10,8 @@ export interface RestoreJob {
   readonly use: <T>(call: (broker: BrokerApi & ShareApi) => Promise<T>) => Promise<T>;
   /** Reports something that could not be restored exactly. */
   readonly warn: (sentence: string) => void;
+  /** Throws if someone is at the terminal and says no. */
+  readonly confirm?: (question: string) => Promise<void>;
   /** The wall clock. */
   readonly now: () => number;
   readonly sleep: (ms: number) => Promise<void>;

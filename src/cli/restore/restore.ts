@@ -13,6 +13,7 @@ import { isRestoring } from '../../metadata/archive-entries.ts';
 import { targetOf } from '../../metadata/apply-reassignment-records.ts';
 import { DELETE_ENABLE } from '../../model/protection.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
+import { CliError } from '../cli-error.ts';
 import { warnOfDefaults } from './topic-configs.ts';
 import { DamageReport } from './damage-report.ts';
 import {
@@ -84,15 +85,25 @@ const REQUESTS_AT_ONCE = 16;
 export async function restore(job: RestoreJob, asked: RestoreRequest): Promise<RestoreSummary> {
   const request = await withResumedTime(job, asked);
   const damage = new DamageReport(request.skipsDamaged === true, job.warn);
+  let replaced: string | undefined;
   for (let previous = ''; ;) {
     try {
-      return await attempt(job, request, damage);
+      return await attempt(job, request, damage, (name) => void (replaced = name));
     } catch (error) {
       // An application can take the name between its check and the topic's creation.
-      const mayPass =
-        error instanceof ArchiveDamage || (isNameTaken(error) && isUuidText(asked.topic ?? ''));
-      if (!mayPass || messageOf(error) === previous) throw error;
-      previous = messageOf(error);
+      const isTaken = isNameTaken(error) && isUuidText(asked.topic ?? '');
+      if ((isTaken || error instanceof ArchiveDamage) && messageOf(error) !== previous) {
+        previous = messageOf(error);
+        continue;
+      }
+      if (replaced !== undefined)
+        job.warn(`${replaced} is unavailable until this command succeeds; run it again.`);
+      // The broker would advise the command that has just failed.
+      if (!isTaken || asked.as !== undefined) throw error;
+      throw new CliError(
+        'Another topic has the name, and cannot be replaced.',
+        'restore the deleted one under another name with --as.',
+      );
     }
   }
 }
@@ -101,11 +112,12 @@ async function attempt(
   job: RestoreJob,
   request: RestoreRequest,
   damage: DamageReport,
+  onReplaced: (name: string) => void,
 ): Promise<RestoreSummary> {
   // Read the heads and validate every topic before creating any, so that a problem is found before
   // the cluster is changed.
   const planned = await planRestore(job, request);
-  const plan = await withFreeName(job, planned, request);
+  const plan = await withFreeName(job, planned, request, { onReplaced });
   const { newest, catalogs } = plan;
   const { requests, defaults, brokerCount } = await beginRequests(job, plan, request);
   const earlier = await mapConcurrently(requests, REQUESTS_AT_ONCE, (one) =>

@@ -5,6 +5,7 @@ import { shellOperand } from '../../base/shell-quoting.ts';
 import { beginRestore, deleteForUndo } from '../../broker/admin-operation-registry.ts';
 import { undoCommandOf } from '../../metadata/deleted-topics.ts';
 import { STREAMS_CONFIG } from '../../metadata/durable-stream-topics.ts';
+import { BrokerError } from '../../model/errors.ts';
 import { DELETE_ENABLE, liftCommand, protectionIn } from '../../model/protection.ts';
 import { TOPIC_NAME_LENGTH_MAX } from '../../model/topic-partition.ts';
 import { isBrokerError, unlessRefused } from '../connect/cluster-client.ts';
@@ -15,6 +16,7 @@ import {
   type RestorePlan,
   type RestoreRequest,
 } from './restore-plan.ts';
+import { checkUndoCanFinish } from './undo-checks.ts';
 
 /** How many names are tried for a copy next to a topic that has taken the name. */
 const COPY_NAMES_MAX = 9;
@@ -37,14 +39,16 @@ export async function withFreeName(
   job: RestoreJob,
   plan: RestorePlan,
   request: RestoreRequest,
-  { isDryRun = false } = {},
+  { isDryRun = false, onReplaced = (_name: string): void => undefined } = {},
 ): Promise<RestorePlan> {
   const topic = plan.topics[0];
   if (topic === undefined || !isUndo(topic, request) || (await isUsable(job, plan, request)))
     return plan;
   const { name, archived } = topic;
   const [described] = await job.use((broker) => broker.describeTopics([name]));
-  const { topicId } = described!;
+  const { topicId, error } = described!;
+  if (error?.name === 'TOPIC_AUTHORIZATION_FAILED')
+    throw new BrokerError(error.name, error.message);
   if (topicId === undefined || topicId === archived.topicId) return plan;
   const holder = await job.use((broker) => inspect(broker, described!, topic));
   const mayAppend =
@@ -54,9 +58,19 @@ export async function withFreeName(
     !holder.hasDroppedRecords;
   if (!holder.isProtected && (holder.isEmpty || mayAppend)) {
     const asked = { topic: name, topicId, ...(mayAppend && { appendsTo: archived.topicId }) };
-    if (isDryRun || (await unlessRefused(job.use((broker) => broker.ask(deleteForUndo, asked))))) {
+    if (isDryRun) {
       warnOfReplacement(job, name, holder);
-      if (isDryRun) return { ...plan, replacesTopic: true };
+      return { ...plan, replacesTopic: true };
+    }
+    await checkUndoCanFinish(job, plan, request, { topicId, isEmpty: holder.isEmpty });
+    if (!holder.isEmpty) {
+      await job.confirm?.(
+        `A later topic ${name} has records. Close it until the deleted one is restored, and append its records at new offsets?`,
+      );
+    }
+    if (await unlessRefused(job.use((broker) => broker.ask(deleteForUndo, asked)))) {
+      onReplaced(name);
+      warnOfReplacement(job, name, holder);
     }
   }
   // Only now does the cluster list the replaced topic as a successor.
@@ -122,11 +136,10 @@ function warnOfReplacement(
   { isEmpty, differences }: Holder,
 ): void {
   const settings = differences.length === 0 ? '' : `, which had ${differences.join(', ')}`;
-  warn(
-    isEmpty
-      ? `The restore replaces the empty topic that has taken the name ${name}${settings}.`
-      : `Another topic has taken the name ${name}. The restore replaces it, and appends its records at new offsets.`,
-  );
+  const what = isEmpty
+    ? `The restore replaces the empty topic that has taken the name ${name}${settings}.`
+    : `Another topic has taken the name ${name}. The restore replaces it, and appends its records at new offsets.`;
+  warn(`${what} Its reads and tables must be opened again.`);
 }
 
 async function asCopy(

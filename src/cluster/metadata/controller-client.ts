@@ -48,8 +48,6 @@ export interface ControllerClientOptions {
   readonly leaderWaitMs: number;
   /** The `auto.create.topics.enable` setting. */
   readonly autoCreatesTopics: boolean;
-  /** How long a deleted topic can be restored. It is 0 without an archive. */
-  readonly undoMs: number;
 }
 
 export interface ControllerClientModules extends GrowthModules {
@@ -127,24 +125,20 @@ export class ControllerClient {
   async createTopic(request: CreateTopicRequest): Promise<CreatedTopic> {
     const illegal = illegalName(request.name);
     if (illegal !== undefined) throw illegal;
-    if (request.isAutomatic) this.requireAutomaticCreation(request.name);
-    return this.create(request, false);
+    return this.create(request.isAutomatic ? this.automatic(request) : request, false);
   }
 
-  /** A running client must not take the name of a deleted topic, or its undo could not use it. */
-  private requireAutomaticCreation(name: string): void {
-    const { metadata, clock, missingTopics } = this.modules;
-    const { autoCreatesTopics, undoMs } = this.options;
-    const { image } = metadata;
-    const deleted = image.topic(name) === undefined ? restorableTopicOf(image, name) : undefined;
-    if (deleted !== undefined && undoMs > 0 && clock.now() < deleted.deletedMs + undoMs) {
-      const error = deletedTopicError(image, name)!;
-      missingTopics.requested(name, undefined, error.message);
-      throw error;
+  /** A deleted topic gets its partition count again, so that its undo can merge the two. */
+  private automatic(request: CreateTopicRequest): CreateTopicRequest {
+    const { metadata, missingTopics } = this.modules;
+    const [{ name }, { image }] = [request, metadata];
+    if (this.options.autoCreatesTopics) {
+      const deleted = restorableTopicOf(image, name);
+      return deleted ? { ...request, partitionCount: deleted.partitionCount } : request;
     }
-    if (autoCreatesTopics) return;
-    missingTopics.requested(name);
-    throw autoCreateDisabled(name);
+    const deletion = image.topic(name) ? undefined : deletedTopicError(image, name);
+    missingTopics.requested(name, undefined, deletion?.message);
+    throw deletion ?? autoCreateDisabled(name);
   }
 
   /** Creates an internal topic, which clients may neither create nor change. */

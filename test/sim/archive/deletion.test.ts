@@ -16,6 +16,7 @@ import { checkUndo, prepareUndo } from '../../../src/cli/restore/undo.ts';
 import { CLOSED_MS_MAX } from '../../../src/cluster/metadata/closure-expiry.ts';
 import { deletedTopicOf, jsonEntry } from '../../../src/metadata/archive-entries.ts';
 import { CLOSED_TOPICS, DELETED_NAMES } from '../../../src/metadata/deleted-topics.ts';
+import { BrokerError, type ErrorName } from '../../../src/model/errors.ts';
 import { nodeId } from '../../../src/model/ids.ts';
 import { METADATA_TOPIC, SCHEDULE_TOPIC } from '../../../src/model/topic-partition.ts';
 import { RawKafkaClient } from '../../../src/sim/raw-kafka-client.ts';
@@ -304,7 +305,7 @@ test('after a deletion without the bucket, the command and the undo say what may
     expect(await world.read('jobs')).toHaveLength(20);
   }));
 
-test('errors for a deleted name give the undo, and nothing creates it automatically', () =>
+test('errors for a deleted name give the undo', () =>
   withJobs(async (world, topicId) => {
     const { broker } = world;
     await broker.deleteTopic('jobs');
@@ -312,9 +313,6 @@ test('errors for a deleted name give the undo, and nothing creates it automatica
       new RegExp(`was deleted .* restore --topic=${topicId}$`),
     ) as string;
     const error = { errorName: 'UNKNOWN_TOPIC_OR_PARTITION', message };
-    await expect(broker.createTopic({ name: 'jobs', isAutomatic: true })).rejects.toMatchObject(
-      error,
-    );
     await expect(world.write('jobs', null, 'x')).rejects.toMatchObject(error);
     await expect(broker.deleteTopic('jobs')).rejects.toMatchObject(error);
     await expect(schedule(world, 'jobs', 0, 'a')).rejects.toMatchObject(error);
@@ -377,17 +375,11 @@ test("the undo takes the brokers' S3 endpoint and region, unless the user names 
   );
 });
 
-test('the name of an empty topic is free at once, and any other after the delete delay', () =>
+test('a deleted name is forgotten after the delete delay', () =>
   withJobs(
     async (world) => {
-      const create = (name: string) => world.broker.createTopic({ name, isAutomatic: true });
-      await world.broker.deleteTopic('other');
-      await create('other');
       await world.broker.deleteTopic('jobs');
-      await world.sleep(DELETE_DELAY_MS - 3000);
-      await expect(create('jobs')).rejects.toThrow('was deleted');
-      await world.sleep(3500);
-      await create('jobs');
+      await world.sleep(DELETE_DELAY_MS);
       await world.until(
         'the name is forgotten',
         () => world.image.entries(DELETED_NAMES).size === 0,
@@ -395,6 +387,78 @@ test('the name of an empty topic is free at once, and any other after the delete
     },
     { settings: { 'remote.delete.delay.ms': DELETE_DELAY_MS } },
   ));
+
+test('a client creates a deleted topic with its partitions, so that the undo merges the two', () =>
+  withJobs(async (world) => {
+    await world.create('orders', {}, 3);
+    await world.fill('orders', 5);
+    const { topicId: topic } = world.image.topic('orders')!;
+    await world.broker.deleteTopic('orders');
+    await world.broker.createTopic({ name: 'orders', isAutomatic: true });
+    await world.fill('orders', 2);
+    expect(await world.restore({ topic })).not.toHaveProperty('as');
+    expect(await world.read('orders')).toHaveLength(7);
+  }));
+
+/** Each makes the undo fail. `refuses` is the broker's method or request that the user may not use. */
+const OBSTACLES: Record<string, { configs?: Record<string, string>; refuses?: string[] }> = {
+  'a mistyped config': { configs: { 'retention.ms': 'forever' } },
+  'no right on a group of the deleted topic': { refuses: ['earlier'] },
+  'no right on a group of the later topic': { refuses: ['later'] },
+  'no right to read': { refuses: [listScheduled.name] },
+  'no right to write': { refuses: [cancelScheduled.name, scheduleRecords.name] },
+  'a no at the terminal': { refuses: ['question'] },
+};
+
+test.each(Object.entries(OBSTACLES))('an undo with %s changes nothing', (_, obstacle) =>
+  withJobs(async (world, topic) => {
+    const { configs, refuses = [] } = obstacle;
+    await world.use((one) => one.group(commitOf('earlier', 'jobs', 20)));
+    await schedule(world, 'jobs', 3_600_000, 'a');
+    await world.broker.deleteTopic('jobs');
+    await world.create('jobs');
+    await world.fill('jobs', 3);
+    await world.use((one) => one.group(commitOf('later', 'jobs', 1)));
+    const { topicId } = world.image.topic('jobs')!;
+    const job = await world.restoreJob();
+    const check = async (name: string, code: ErrorName): Promise<void> => {
+      if (refuses.includes(name)) throw new BrokerError(code);
+    };
+    const use: typeof job.use = (call) =>
+      job.use((broker) => {
+        const limited = Object.create(broker) as typeof broker;
+        limited.group = async (request, ...rest) => {
+          if ('groupId' in request) await check(request.groupId, 'GROUP_AUTHORIZATION_FAILED');
+          return broker.group(request, ...rest);
+        };
+        limited.ask = async (operation, ...rest) => {
+          await check(operation.name, 'TOPIC_AUTHORIZATION_FAILED');
+          return broker.ask(operation, ...rest);
+        };
+        return call(limited);
+      });
+    const confirm = () => check('question', 'POLICY_VIOLATION');
+    await expect(restore({ ...job, use, confirm }, { topic, configs })).rejects.toThrow();
+    expect(world.image.topic('jobs')?.topicId).toBe(topicId);
+    await world.write('jobs', null, 'x');
+    await world.restore({ topic });
+    expect(await world.read('jobs')).toHaveLength(24);
+  }),
+);
+
+test('the undo says so if it may not describe the topic that has the name', () =>
+  withJobs(async (world, topic) => {
+    await world.broker.deleteTopic('jobs');
+    await world.create('jobs');
+    const job = await world.restoreJob();
+    const error = { name: 'TOPIC_AUTHORIZATION_FAILED', message: 'Not allowed.' } as const;
+    const describeTopics = async () => [{ name: 'jobs', error, partitions: [] }];
+    const use: typeof job.use = (call) =>
+      job.use((broker) => call(Object.assign(Object.create(broker), { describeTopics })));
+    await expect(restore({ ...job, use }, { topic })).rejects.toMatchObject({
+      errorName: error.name,
+    });
+  }));
 
 test('the undo replaces an empty topic that has taken the name', () =>
   withJobs(async (world, topic) => {
@@ -445,6 +509,7 @@ test('the undo appends the records of a topic that has taken the name, also when
       [22, 15, 20, 21],
       ['a', 'b'],
     ]);
+    expect(world.warnings.join()).toContain('jobs is unavailable until this command succeeds');
     expect(world.warnings.join()).toMatch(/group behind .* repeats up to 3 of/);
     expect(world.image.topic('jobs-before')).toBeUndefined();
   }));
