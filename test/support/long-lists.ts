@@ -48,12 +48,16 @@ const EMPTY = /^(memberId|groupInstanceId|instanceId|subscribedTopicRegex|server
 const NUMBERED = /^(index|partitions?(Index(es)?)?|producerIds?(Filters)?|firstOffset)$/;
 
 /** `at` is set in the entries of a list of missing names. */
-function scalar(name: string, zero: unknown, at: number | undefined): unknown {
+function scalar(title: string, name: string, zero: unknown, at: number | undefined): unknown {
   const sample = SAMPLES.find(([field, value]) => field.test(name) && typeof value === typeof zero);
   if (typeof zero !== 'string')
     return at !== undefined && NUMBERED.test(name) ? at : (sample?.[1] ?? zero);
   if (/^(host|principal|entityType)/.test(name)) return sample![1];
   if (at !== undefined) return `m${at.toString(36)}`;
+  // Later cases need the group as it is.
+  if (sample?.[1] === GROUP && /join|heartbeat|share|delete|commit/i.test(title))
+    return /share/i.test(title) ? 'workers' : title;
+  if (name === 'memberId' && /heartbeat|share/i.test(title)) return 'member';
   return EMPTY.test(name) ? '' : (sample?.[1] ?? 'x');
 }
 
@@ -106,7 +110,12 @@ export const KAFKA_CASES: readonly KafkaCase[] = API_NAMES.flatMap((name) => {
         }
         if (type.kind === 'uuid') return at === undefined ? filling.topicId : missingId(at);
         if (type.kind === 'bytes' || type.kind === 'records') return new Uint8Array();
-        return scalar(field, type.kind === 'string' ? '' : type.kind === 'bool' ? false : 0, at);
+        return scalar(
+          name,
+          field,
+          type.kind === 'string' ? '' : type.kind === 'bool' ? false : 0,
+          at,
+        );
       };
       return struct(request.fields, '') as never;
     };
@@ -174,7 +183,8 @@ export const SOCKET_CASES: readonly SocketCase[] = fieldsIn(FRAME)
             entry[field.name] = field.map ? Object.fromEntries(list.map((key) => [key, ''])) : list;
           } else if (target.startsWith(`${here}.`)) {
             entry[field.name] = field.repeated ? [one()] : one();
-          } else if (!field.repeated && !field.map && !field.partOf) entry[field.name] = one(at);
+          } else if (!field.repeated && !field.map && (!field.partOf || here.endsWith('imeoutMs')))
+            entry[field.name] = one(at);
         }
         return entry;
       };
@@ -189,7 +199,7 @@ export const SOCKET_CASES: readonly SocketCase[] = fieldsIn(FRAME)
             return PROTOBUF_WORDS[field.name];
           if (field.name === 'topicId') return at === undefined ? filling.topicId : missingId(at);
           const zero = field.type === 'string' ? '' : field.type === 'bool' ? false : 0;
-          const sample = scalar(field.name, zero, at);
+          const sample = scalar(target, field.name, zero, at);
           return sample === zero && !field.repeated ? undefined : sample;
         }
         // These would turn the request into another kind, or name what does not exist.

@@ -34,7 +34,7 @@ export function byController<Kind extends MetadataRequest['kind']>(
     request: {
       toWire: (change) => ({ change: encodeMetadataRequest(requestOf(change)) }),
       fromWire: ({ change }) => {
-        const request = change == null ? undefined : decodeMetadataRequest(change);
+        const request = change == null ? undefined : decodeChange(change);
         return isOfKind(request, kind) ? request : undefined;
       },
     },
@@ -48,6 +48,15 @@ export function byController<Kind extends MetadataRequest['kind']>(
       await awaitEffect?.(broker, change);
     },
   });
+}
+
+const decoded = new WeakMap<Uint8Array, MetadataRequest>();
+
+/** Each of these operations looks at the change in turn, and a long one is costly to decode. */
+export function decodeChange(bytes: Uint8Array): MetadataRequest {
+  const request = decoded.get(bytes) ?? decodeMetadataRequest(bytes);
+  decoded.set(bytes, request);
+  return request;
 }
 
 function isOfKind<Kind extends MetadataRequest['kind']>(

@@ -51,6 +51,8 @@ const METRICS_CHARACTERS_MAX = 4 * 1024 * 1024;
 export const describeSelf = operation({
   name: 'describe-self',
   needs: 'describe-configs',
+  // Each prefix is compared with every line of the metrics.
+  entriesMax: 1000,
   request: requestIn(
     'describeSelf',
     ({ metrics }): SelfRequest => ({ metrics: metrics ?? [] }),

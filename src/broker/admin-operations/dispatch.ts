@@ -3,7 +3,6 @@
  * broker's process, operations are passed as objects.
  */
 import { MalformedBytes } from '../../base/byte-reader.ts';
-import { decodeMetadataRequest } from '../../metadata/controller-requests.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { withinListLimit } from '../../model/list-limits.ts';
 import { UNKNOWN_KIND } from '../../model/parsed-messages.ts';
@@ -12,6 +11,7 @@ import { flotilla } from '../../protocol/generated/cluster.js';
 import type { BrokerApi } from '../../api/broker-api.ts';
 import * as operations from '../admin-operation-registry.ts';
 import type { Operation } from './define-admin-operation.ts';
+import { decodeChange } from './define-controller-operation.ts';
 
 const { ClusterRequest, ClusterResponse } = flotilla.cluster.v1;
 const ALL: readonly Operation[] = Object.values(operations);
@@ -53,7 +53,7 @@ export function readOperation(bytes: Uint8Array): Requested {
     if (wire.change == null) {
       throw new MalformedBytes(`a cluster request is ${UNKNOWN_KIND}`);
     }
-    const { kind } = decodeMetadataRequest(wire.change);
+    const { kind } = decodeChange(wire.change);
     throw new MalformedBytes(`${kind} is not a cluster request`);
   } catch (error) {
     if (!(error instanceof MalformedBytes)) throw error;

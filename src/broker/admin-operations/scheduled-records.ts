@@ -39,7 +39,6 @@ export const cancelScheduled = operation({
   needs: 'write',
   subjectOf: topicOf,
   request: requestIn('cancelScheduled', cancelFromWire, cancelToWire),
-  entriesMax: RECORDS_AND_HEADERS_MAX,
   answer: responseIn(
     'cancelledIds',
     ({ ids }): readonly string[] => ids ?? [],

@@ -29,7 +29,7 @@ import { ROOT } from '../../tidy/sources.ts';
 
 vi.setConfig({ testTimeout: 600_000, hookTimeout: 120_000 });
 
-/** In the units of turn-probe.ts. On the slowest machine that we use, this is the election timeout. */
+/** In the units of turn-probe.ts. One takes 30 to 60 ms on a slow machine; elections start at 600. */
 const TURN_MAX = 20;
 const NAMES = ['repeated', 'missing'] as const;
 const MIB = 1024 * 1024;
@@ -149,7 +149,7 @@ test.for(socketCases)('WebSocket %s', async ([, { frame }, names]) => {
       MIB,
     );
     while (frameOf(count).length > MIB) count = Math.floor(count * 0.9);
-    for (const most of [count, ENTRIES_MAX - 5, 10_000]) {
+    for (const most of [count, ENTRIES_MAX - 5, 10_000, 1000]) {
       if (most > count) continue;
       const { error } = await ask(frameOf(most));
       expect(error?.name).not.toBe('UNKNOWN_SERVER_ERROR');

@@ -38,17 +38,15 @@ it('Metadata returns no name for an unknown topic id', async () => {
 });
 
 it('DescribeConfigs returns all configs for an empty list of config names, and reports the same config types as Kafka', async () => {
-  const { results } = await client.ask('DescribeConfigs', 4, {
-    resources: [null, []].map((configurationKeys) => ({
-      resourceType: TOPIC,
-      resourceName: 'a',
-      configurationKeys,
-    })),
-    includeSynonyms: false,
-    includeDocumentation: false,
-  });
+  const describe = (configurationKeys: string[] | null) =>
+    client.ask('DescribeConfigs', 4, {
+      resources: [{ resourceType: TOPIC, resourceName: 'a', configurationKeys }],
+      includeSynonyms: false,
+      includeDocumentation: false,
+    });
+  const { results } = await describe([]);
   expect(results[0]!.configs.length).toBeGreaterThan(30);
-  expect(results[1]!.configs).toEqual(results[0]!.configs);
+  expect((await describe(null)).results).toEqual(results);
   const types = new Map(results[0]!.configs.map(({ name, configType }) => [name, configType]));
   const names = ['max.message.bytes', 'retention.ms', 'cleanup.policy', 'remote.storage.enable'];
   expect(names.map((name) => types.get(name))).toEqual([3, 5, 7, 1]);
