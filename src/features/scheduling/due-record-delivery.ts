@@ -42,6 +42,7 @@ import {
   encodeStored,
   messageOf,
   pendingKey,
+  pendingKeys,
   type Claim,
 } from './records.ts';
 import { rejectionOf } from './validate-schedule-requests.ts';
@@ -67,7 +68,8 @@ interface Due {
   readonly message: ScheduledMessage;
 }
 
-const CLAIM_RECORDS_MAX = 500;
+/** One scheduler delivers all records of a key, and each batch waits for two commits. */
+const CLAIM_RECORDS_MAX = 3000;
 const CLAIM_BYTES = 512 * 1024;
 /**
  * How long delivery of a record is postponed if the target topic's config has changed so that the
@@ -175,7 +177,7 @@ export class DueRecordDelivery {
     const bytesMax = Math.min(CLAIM_BYTES, topicConfig.maxMessageBytes);
     const due = await this.readDue(target, timestampMs, bytesMax);
     const builder = new BatchBuilder();
-    const tombstones = [];
+    const ids = [];
     const rejected = [];
     const moved: Due[] = [];
     for (const one of due.toSorted((a, b) => a.dueMs - b.dueMs)) {
@@ -191,7 +193,7 @@ export class DueRecordDelivery {
       if (rejection === undefined) {
         const { key, value, headers } = message;
         builder.append({ key, value, headers, timestampMs });
-        tombstones.push({ key: pendingKey(topicId, message.id), value: null });
+        ids.push(message.id);
       } else {
         this.state.index.postpone(entry, timestampMs + POSTPONE_MS);
         rejected.push(rejection.message);
@@ -208,6 +210,10 @@ export class DueRecordDelivery {
     if (builder.count === 0) return;
     const batch = builder.finish(producer);
     const value = encodeClaim({ topic: topic.name, partition, fromOffset, batch });
+    const tombstones = Array.from(pendingKeys(topicId, ids).values(), (key) => ({
+      key,
+      value: null,
+    }));
     this.state.write([{ key: claimKey(topicId, partition), value }, ...tombstones]);
   }
 

@@ -67,6 +67,16 @@ export function pendingKey(topicId: string, id: string): Uint8Array {
   return encoder.encode(`p:${topicId}:${id}`);
 }
 
+/** The keys by id. They share one buffer, because allocating one for each costs more than a lookup. */
+export function pendingKeys(topicId: string, ids: readonly string[]): Map<string, Uint8Array> {
+  const texts = ids.map((id) => `p:${topicId}:${id}`);
+  const all = encoder.encode(texts.join(''));
+  const isAscii = all.length === texts.reduce((sum, { length }) => sum + length, 0);
+  if (!isAscii) return new Map(ids.map((id) => [id, pendingKey(topicId, id)]));
+  let end = 0;
+  return new Map(ids.map((id, at) => [id, all.subarray(end, (end += texts[at]!.length))]));
+}
+
 export function claimKey(topicId: string, partition: number): Uint8Array {
   return encoder.encode(`c:${topicId}:${partition}`);
 }

@@ -32,7 +32,7 @@ import {
   encodeStored,
   lateDelayHeaders,
   messageOf,
-  pendingKey,
+  pendingKeys,
   type Stored,
 } from './records.ts';
 import { COUNT_MAX, messageBytesMax } from './validate-schedule-requests.ts';
@@ -173,7 +173,7 @@ export class Scheduler {
   private async schedule(call: Call<'schedule'>): Promise<SchedulerResponse> {
     const { partition, topicId, request } = call;
     const { time, messages, allowedKeys } = request;
-    const keys = keysOf(
+    const keys = pendingKeys(
       topicId,
       messages.map(({ id }) => id),
     );
@@ -283,8 +283,8 @@ export class Scheduler {
     const { index, reservations } = state;
     const { topicId, ownIds, version } = call;
     const { topic, requestId, ids, allowedKeys } = call.request;
-    const keys = keysOf(topicId, ids);
-    const reserved = [...keys.values(), ...ownIds.map((id) => pendingKey(topicId, id))];
+    const keys = pendingKeys(topicId, ids);
+    const reserved = [...keys.values(), ...pendingKeys(topicId, ownIds).values()];
     const conflict = reservations.reserve(reserved, version);
     if (conflict !== undefined) return { conflict };
     const read = allowedKeys ? keys : new Map([...keys].filter(([id]) => looksGenerated(id)));
@@ -314,7 +314,7 @@ export class Scheduler {
 
   private async remove({ topicId, records }: Call<'remove'>): Promise<SchedulerResponse> {
     const versions = new Map(records.map(({ id, version }) => [id, version]));
-    const keys = keysOf(topicId, [...versions.keys()]);
+    const keys = pendingKeys(topicId, [...versions.keys()]);
     await this.log.replica.confirmLeadership();
     const isOlder = ({ version }: Stored, _: Entry, id: string) => version < versions.get(id)!;
     await this.withStored(keys, isOlder, (older) => {
@@ -330,7 +330,7 @@ export class Scheduler {
     const { state } = this;
     const { topicId, onlyUnversioned } = call;
     const { requestId, ids, allowedKeys } = call.request;
-    const keys = keysOf(topicId, ids);
+    const keys = pendingKeys(topicId, ids);
     // Confirm leadership first, because a deposed leader would miss the records that the new leader
     // has accepted.
     await this.log.replica.confirmLeadership();
@@ -408,10 +408,6 @@ export class Scheduler {
     }
     return { total, records };
   }
-}
-
-function keysOf(topicId: string, ids: readonly string[]): ReadonlyMap<string, Uint8Array> {
-  return new Map(ids.map((id) => [id, pendingKey(topicId, id)]));
 }
 
 /** A client can modify a scheduled record only if its record key is in `allowedKeys`. */

@@ -115,7 +115,9 @@ test("one topic's keys use every partition of the internal topic", () =>
   }));
 
 test('a backlog of one key is delivered without pauses between its batches', () =>
-  withMails({ brokers: 3 }, async ({ broker, sleep, now }) => {
+  withMails({ brokers: 3, configs: { 'max.message.bytes': '30000' } }, async (world) => {
+    const { broker, sleep, now } = world;
+    // About twelve batches.
     const time = { atMs: Math.ceil(now()) + 5000 };
     const ids = idsOf(6000);
     for (let at = 0; at < ids.length; at += 1000)
