@@ -4,7 +4,7 @@
  */
 import { applyChange, type Json, type JsonChange } from '../base/json-diff.ts';
 import type { MalformedBytes } from '../base/byte-reader.ts';
-import { errorResponse } from '../api/wire/responses.ts';
+import { errorResponseFromWire } from '../api/wire/responses.ts';
 import { BrokerError } from '../model/errors.ts';
 import { guarded, type ServerFrame } from '../protocol/client-frame.ts';
 import type { flotilla } from '../protocol/generated/flotilla.js';
@@ -97,7 +97,7 @@ export class Views {
     const error = frame.viewChanged?.error;
     if (watch === undefined) return undefined;
     if (error) {
-      const cause = errorResponse.fromWire(error);
+      const cause = errorResponseFromWire(error);
       if (cause.retriable) watch.options.onStalled?.(cause);
       else this.end(frame.correlationId, watch, cause);
       return undefined;

@@ -26,7 +26,7 @@ import type { LogRange } from '../storage/log.ts';
 import { entryBytes } from '../storage/segments/encode-segment-write.ts';
 import { decodeEntry } from '../storage/segments/read-segment-blocks.ts';
 import { offsetOf, positionFromWire } from '../api/wire/protobuf-field-conversions.ts';
-import { replicaState } from '../api/wire/replica-description-codec.ts';
+import { replicaStateFromWire, replicaStateToWire } from '../api/wire/replica-description-codec.ts';
 import * as requests from '../api/wire/requests.ts';
 import * as responses from '../api/wire/responses.ts';
 import { importFromWire, importToWire, type ImportRequest } from './replicas/import-batches.ts';
@@ -115,7 +115,7 @@ export class RemoteBroker implements Omit<ForwardedOperations, 'connectionClosed
 
   /** `connection` stands for the request's origin. */
   async produce(request: ProduceRequest, connection?: number): Promise<ProduceReceipt> {
-    const header = requests.produceRequest.toWire({ ...request, records: NO_BYTES });
+    const header = requests.produceRequestToWire({ ...request, records: NO_BYTES });
     // Do not await here: the suspended function would keep the batch in memory.
     return this.ask(
       { produce: header, connection: connection ?? null, waitedMs: request.waitedMs ?? null },
@@ -133,20 +133,20 @@ export class RemoteBroker implements Omit<ForwardedOperations, 'connectionClosed
   }
 
   async fetch(request: FetchRequest): Promise<FetchResult> {
-    const { response, payloads } = await this.ask({ fetch: requests.fetchRequest.toWire(request) });
+    const { response, payloads } = await this.ask({ fetch: requests.fetchRequestToWire(request) });
     return responses.fetchHeader.fromWire(present(response.fetch), payloads);
   }
 
   async listOffsets(request: ListOffsetsRequest): Promise<ListedOffset> {
     const { response } = await this.ask({
-      listOffsets: requests.listOffsetsRequest.toWire(request),
+      listOffsets: requests.listOffsetsRequestToWire(request),
     });
     return responses.listedOffsetFromWire(present(response.listOffsets));
   }
 
   async describeReplica(tp: TopicPartition): Promise<ReplicaState> {
     const { response } = await this.ask({ describeReplica: requests.partitionRequest.toWire(tp) });
-    return replicaState.fromWire(present(response.describeReplica));
+    return replicaStateFromWire(present(response.describeReplica));
   }
 
   async changeMetadata(request: Uint8Array): Promise<Uint8Array> {
@@ -231,12 +231,12 @@ interface DecodedResponse {
 
 function decodeResponse({ body, payloads }: Answer): DecodedResponse {
   const response = guarded('An answer', () => ForwardResponse.decode(body));
-  if (response.error) throw responses.errorResponse.fromWire(response.error);
+  if (response.error) throw responses.errorResponseFromWire(response.error);
   return { response, payloads };
 }
 
 function receiptIn({ response }: DecodedResponse): ProduceReceipt {
-  return responses.produceReceipt.fromWire(present(response.produce));
+  return responses.produceReceiptFromWire(present(response.produce));
 }
 
 function present<T>(value: T | null | undefined): T {
@@ -258,7 +258,7 @@ export async function handleForwarded(
     const requested = guarded('It', () => ForwardRequest.decode(request.body));
     return await execute(operations, requested, request.payloads, from);
   } catch (error) {
-    return encode({ error: responses.errorResponse.toWire(shownError(error)) });
+    return encode({ error: responses.errorResponseToWire(shownError(error)) });
   }
 }
 
@@ -266,7 +266,7 @@ export async function handleForwarded(
 export function linkIsFull(): Answer {
   const sentence = 'Too many records are waiting to be sent between two brokers; try again later.';
   const error = new BrokerError('THROTTLING_QUOTA_EXCEEDED', sentence);
-  return encode({ error: responses.errorResponse.toWire(error) });
+  return encode({ error: responses.errorResponseToWire(error) });
 }
 
 function shownError(error: unknown): BrokerError {
@@ -288,11 +288,11 @@ async function execute(
   from: NodeId | undefined,
 ): Promise<Answer> {
   if (request.produce) {
-    const header = requests.produceRequest.fromWire(request.produce);
+    const header = requests.produceRequestFromWire(request.produce);
     const origin = `${from}/${request.connection ?? 0}`;
     const [records, waitedMs] = [present(payloads[0]), request.waitedMs ?? 0];
     const receipt = await operations.produce({ ...header, records, origin, waitedMs });
-    return encode({ produce: responses.produceReceipt.toWire(receipt) });
+    return encode({ produce: responses.produceReceiptToWire(receipt) });
   }
   if (request.connectionClosed) {
     operations.connectionClosed(`${from}/${request.connectionClosed}`);
@@ -304,12 +304,12 @@ async function execute(
     return encode({ done: {} });
   }
   if (request.fetch) {
-    const result = await operations.fetch(requests.fetchRequest.fromWire(request.fetch));
+    const result = await operations.fetch(requests.fetchRequestFromWire(request.fetch));
     return encode({ fetch: responses.fetchHeader.toWire(result) }, result.batches);
   }
   if (request.listOffsets) {
     const found = await operations.listOffsets(
-      requests.listOffsetsRequest.fromWire(request.listOffsets),
+      requests.listOffsetsRequestFromWire(request.listOffsets),
     );
     return encode({ listOffsets: responses.listedOffsetToWire(found) });
   }
@@ -317,7 +317,7 @@ async function execute(
     const state = await operations.describeReplica(
       requests.partitionFromWire(request.describeReplica),
     );
-    return encode({ describeReplica: replicaState.toWire(state) });
+    return encode({ describeReplica: replicaStateToWire(state) });
   }
   if (request.metadataRequest) {
     return encode({ metadataResponse: await operations.changeMetadata(request.metadataRequest) });

@@ -29,38 +29,37 @@ import type { ProduceTrace } from '../../model/produce-latency-trace.ts';
 const WAITED_FOR = ['synced-on-majority', 'appended-on-leader', 'sent'] as const;
 const CONFIG_SOURCES = ['default', 'broker', 'topic'] as const;
 
-export const errorResponse = {
-  toWire(error: BrokerError): flotilla.v1.ErrorResponse.$Properties {
-    const { code, errorName, message, retriable, logRange = null, trace, faultyRecords } = error;
-    const how = trace === undefined ? null : traceToWire(trace);
-    const faulty = faultyRecords === undefined ? {} : { faultyRecords: [...faultyRecords] };
-    const throttle = error.throttleMs === undefined ? {} : { throttleMs: error.throttleMs };
-    return {
-      code,
-      name: errorName,
-      message,
-      retriable,
-      logRange,
-      trace: how,
-      ...faulty,
-      ...throttle,
-    };
-  },
-  /** Finds the error by its name, or by its code if a newer broker sends a name that is not known here. */
-  fromWire(wire: flotilla.v1.ErrorResponse.$Properties): BrokerError {
-    const { name, code, message, logRange } = wire;
-    if (name && Object.hasOwn(ERRORS, name)) {
-      const range = logRange ? logRangeFromWire(logRange) : undefined;
-      const error = new BrokerError(name as keyof typeof ERRORS, message ?? undefined, range);
-      if (wire.faultyRecords?.length) error.faultyRecords = wire.faultyRecords;
-      if (typeof wire.throttleMs === 'number') error.throttleMs = wire.throttleMs;
-      if (wire.trace) error.trace = traceFromWire(wire.trace);
-      return error;
-    }
-    const known = errorNameOf(code ?? ERRORS.UNKNOWN_SERVER_ERROR.code);
-    return new BrokerError(known, `${name || `error ${code}`}: ${message}`);
-  },
-};
+export function errorResponseToWire(error: BrokerError): flotilla.v1.ErrorResponse.$Properties {
+  const { code, errorName, message, retriable, logRange = null, trace, faultyRecords } = error;
+  const how = trace === undefined ? null : traceToWire(trace);
+  const faulty = faultyRecords === undefined ? {} : { faultyRecords: [...faultyRecords] };
+  const throttle = error.throttleMs === undefined ? {} : { throttleMs: error.throttleMs };
+  return {
+    code,
+    name: errorName,
+    message,
+    retriable,
+    logRange,
+    trace: how,
+    ...faulty,
+    ...throttle,
+  };
+}
+
+/** Finds the error by its name, or by its code if a newer broker sends a name that is not known here. */
+export function errorResponseFromWire(wire: flotilla.v1.ErrorResponse.$Properties): BrokerError {
+  const { name, code, message, logRange } = wire;
+  if (name && Object.hasOwn(ERRORS, name)) {
+    const range = logRange ? logRangeFromWire(logRange) : undefined;
+    const error = new BrokerError(name as keyof typeof ERRORS, message ?? undefined, range);
+    if (wire.faultyRecords?.length) error.faultyRecords = wire.faultyRecords;
+    if (typeof wire.throttleMs === 'number') error.throttleMs = wire.throttleMs;
+    if (wire.trace) error.trace = traceFromWire(wire.trace);
+    return error;
+  }
+  const known = errorNameOf(code ?? ERRORS.UNKNOWN_SERVER_ERROR.code);
+  return new BrokerError(known, `${name || `error ${code}`}: ${message}`);
+}
 
 function logRangeFromWire(wire: flotilla.v1.LogRange.$Properties): LogRange {
   const { truncatedTo } = wire;
@@ -71,30 +70,33 @@ function logRangeFromWire(wire: flotilla.v1.LogRange.$Properties): LogRange {
   };
 }
 
-export const produceReceipt = {
-  toWire(receipt: ProduceReceipt): flotilla.v1.ProduceResponse.$Properties {
-    return {
-      baseOffset: receipt.baseOffset,
-      lastOffset: receipt.lastOffset,
-      leaderEpoch: receipt.leaderEpoch,
-      logAppendTimeMs: receipt.logAppendTimeMs,
-      logStartOffset: receipt.logStartOffset,
-      waitedFor: WAITED_FOR.indexOf(receipt.waitedFor),
-      trace: receipt.trace === undefined ? null : traceToWire(receipt.trace),
-    };
-  },
-  fromWire(wire: flotilla.v1.ProduceResponse.$Properties): ProduceReceipt {
-    return {
-      baseOffset: offsetOf(wire.baseOffset),
-      lastOffset: offsetOf(wire.lastOffset),
-      leaderEpoch: termOf(wire.leaderEpoch),
-      logAppendTimeMs: wire.logAppendTimeMs ?? 0,
-      logStartOffset: offsetOf(wire.logStartOffset),
-      waitedFor: wordOf(WAITED_FOR, wire.waitedFor, 'way to acknowledge'),
-      ...(wire.trace ? { trace: traceFromWire(wire.trace) } : {}),
-    };
-  },
-};
+export function produceReceiptToWire(
+  receipt: ProduceReceipt,
+): flotilla.v1.ProduceResponse.$Properties {
+  return {
+    baseOffset: receipt.baseOffset,
+    lastOffset: receipt.lastOffset,
+    leaderEpoch: receipt.leaderEpoch,
+    logAppendTimeMs: receipt.logAppendTimeMs,
+    logStartOffset: receipt.logStartOffset,
+    waitedFor: WAITED_FOR.indexOf(receipt.waitedFor),
+    trace: receipt.trace === undefined ? null : traceToWire(receipt.trace),
+  };
+}
+
+export function produceReceiptFromWire(
+  wire: flotilla.v1.ProduceResponse.$Properties,
+): ProduceReceipt {
+  return {
+    baseOffset: offsetOf(wire.baseOffset),
+    lastOffset: offsetOf(wire.lastOffset),
+    leaderEpoch: termOf(wire.leaderEpoch),
+    logAppendTimeMs: wire.logAppendTimeMs ?? 0,
+    logStartOffset: offsetOf(wire.logStartOffset),
+    waitedFor: wordOf(WAITED_FOR, wire.waitedFor, 'way to acknowledge'),
+    ...(wire.trace ? { trace: traceFromWire(wire.trace) } : {}),
+  };
+}
 
 /**
  * Converts the header of a fetch response. The record batches are not part of the header, and are

@@ -6,7 +6,7 @@ import {
   idFromWire,
   idToWire,
 } from '../access-control/users/scram-credential-codec.ts';
-import { errorResponse } from '../../api/wire/responses.ts';
+import { errorResponseFromWire } from '../../api/wire/responses.ts';
 import type { OperationContext } from './operation-context.ts';
 import { changeEntries } from './change-entries.ts';
 import { operation, type AuditedChange } from './define-admin-operation.ts';
@@ -51,7 +51,7 @@ export const changeUsers = operation({
     ({ refused }): readonly UserRefusal[] =>
       (refused ?? []).map(({ user, error, message }) => ({
         user: user ?? '',
-        error: errorResponse.fromWire({ name: error ?? '', message: message ?? '' }),
+        error: errorResponseFromWire({ name: error ?? '', message: message ?? '' }),
       })),
     (rejections) => ({
       refused: rejections.map(({ user, error }) => {

@@ -11,7 +11,7 @@ import { MalformedBytes } from '../../base/byte-reader.ts';
 import type * as api from '../../api/broker-api.ts';
 import type { AdminOperation } from '../../api/admin-operation-interface.ts';
 import * as requests from '../../api/wire/requests.ts';
-import { partitionDescription } from '../../api/wire/replica-description-codec.ts';
+import { partitionDescriptionFromWire } from '../../api/wire/replica-description-codec.ts';
 import * as responses from '../../api/wire/responses.ts';
 import type {
   GroupRequest,
@@ -262,8 +262,8 @@ export class BrokerClient implements api.BrokerApi {
 
   /** The records are not copied, so they must not change until the produce response arrives. */
   async produce(request: api.ProduceRequest): Promise<api.ProduceReceipt> {
-    const produce = requests.produceRequest.toWire(request);
-    return responses.produceReceipt.fromWire(
+    const produce = requests.produceRequestToWire(request);
+    return responses.produceReceiptFromWire(
       await this.writes.run(
         request.records,
         () => this.call('produce', { produce }, this.timeoutMs(request.timeoutMs)),
@@ -273,7 +273,7 @@ export class BrokerClient implements api.BrokerApi {
   }
 
   async fetch(request: api.FetchRequest): Promise<api.FetchResult> {
-    const fetch = requests.fetchRequest.toWire(request);
+    const fetch = requests.fetchRequestToWire(request);
     const answer = await this.fetches.run(NO_BYTES, () =>
       this.call('fetch', { fetch }, this.timeoutMs(request.waitMsMax)),
     );
@@ -281,12 +281,12 @@ export class BrokerClient implements api.BrokerApi {
   }
 
   async listOffsets(request: api.ListOffsetsRequest): Promise<api.ListedOffset> {
-    const listOffsets = requests.listOffsetsRequest.toWire(request);
+    const listOffsets = requests.listOffsetsRequestToWire(request);
     return responses.listedOffsetFromWire(await this.call('listOffsets', { listOffsets }));
   }
 
   async createTopic(request: api.CreateTopicRequest): Promise<api.CreatedTopic> {
-    const createTopic = requests.createTopicRequest.toWire(request);
+    const createTopic = requests.createTopicRequestToWire(request);
     return responses.createdTopicFromWire(await this.call('createTopic', { createTopic }));
   }
 
@@ -312,13 +312,13 @@ export class BrokerClient implements api.BrokerApi {
     name: string,
     changes: Readonly<Record<string, string | null>>,
   ): Promise<void> {
-    const alterTopicConfig = requests.alterTopicConfigRequest.toWire(name, changes);
+    const alterTopicConfig = requests.alterTopicConfigRequestToWire(name, changes);
     await this.call('alterTopicConfig', { alterTopicConfig });
   }
 
   async describePartition(tp: TopicPartition): Promise<api.PartitionDescription> {
     const describePartition = requests.partitionRequest.toWire(tp);
-    return partitionDescription.fromWire(
+    return partitionDescriptionFromWire(
       await this.call('describePartition', { describePartition }),
     );
   }
@@ -501,7 +501,7 @@ export class BrokerClient implements api.BrokerApi {
   }
 
   private errorOf(wire: NonNullable<ServerFrame['error']>): BrokerError {
-    const error = responses.errorResponse.fromWire(wire);
+    const error = responses.errorResponseFromWire(wire);
     // An older broker delays a quota's rejection instead of marking it. Assume that this is one.
     const isOlder = this.serverHello?.features.includes('throttle') === false;
     if (isOlder && error.errorName === 'THROTTLING_QUOTA_EXCEEDED') error.throttleMs = 0;

@@ -4,7 +4,7 @@ import {
   subscribeResponse,
   recordsHeader,
 } from '../../api/wire/partition-subscription-codec.ts';
-import { errorResponse } from '../../api/wire/responses.ts';
+import { errorResponseFromWire } from '../../api/wire/responses.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { offset, type Offset } from '../../model/ids.ts';
 import type { Request, ServerFrame } from '../../protocol/client-frame.ts';
@@ -116,13 +116,13 @@ export class SubscriptionRegistry {
       deliver(subscription, frame.subscribedRecords);
     } else if (frame.subscriptionStalled) {
       const { error, stalledMs } = frame.subscriptionStalled;
-      subscription.options.onStalled?.(errorResponse.fromWire(error ?? {}), stalledMs ?? 0);
+      subscription.options.onStalled?.(errorResponseFromWire(error ?? {}), stalledMs ?? 0);
     } else if (frame.response === 'partitionCount') {
       subscription.options.onPartitionCount?.(frame.partitionCount!);
     } else if (frame.subscriptionEnded) {
       this.active.delete(frame.correlationId);
       const { error, nextOffset } = frame.subscriptionEnded;
-      const cause = errorResponse.fromWire(error ?? {});
+      const cause = errorResponseFromWire(error ?? {});
       subscription.options.onEnded(cause, offset(nextOffset ?? 0));
     }
   }

@@ -3,7 +3,7 @@ import { unreachable } from '../../base/invariant.ts';
 import type { BrokerApi, TopicDescription, WriteOrigin } from '../../api/broker-api.ts';
 import { administer } from '../../broker/admin-operations/dispatch.ts';
 import * as requests from '../../api/wire/requests.ts';
-import { partitionDescription } from '../../api/wire/replica-description-codec.ts';
+import { partitionDescriptionToWire } from '../../api/wire/replica-description-codec.ts';
 import * as responses from '../../api/wire/responses.ts';
 import { encodeGroupResponse } from '../../api/group/codec.ts';
 import type { BrokerError } from '../../model/errors.ts';
@@ -76,13 +76,13 @@ export async function handleOperation(
     case 'fetch': {
       const result = await context.fetches.fetch(
         broker,
-        requests.fetchRequest.fromWire(frame.fetch!),
+        requests.fetchRequestFromWire(frame.fetch!),
       );
       const header = responses.fetchHeader.toWire(result);
       return encodeFetchResponse(frame.correlationId, header, result.batches);
     }
     case 'listOffsets': {
-      const request = requests.listOffsetsRequest.fromWire(frame.listOffsets!);
+      const request = requests.listOffsetsRequestFromWire(frame.listOffsets!);
       const listed = await broker.listOffsets(request);
       if (request.at.kind === 'latest') context.readers?.awaitOffset(request, listed.offset ?? 0);
       return encodeResponse(frame.correlationId, {
@@ -101,7 +101,7 @@ export async function handleOperation(
       const tp = requests.partitionFromWire(frame.describePartition!);
       const partition = await broker.describePartition(tp);
       return encodeResponse(frame.correlationId, {
-        describePartition: partitionDescription.toWire(partition),
+        describePartition: partitionDescriptionToWire(partition),
       });
     }
     case 'transferLeadership': {
@@ -170,9 +170,9 @@ export function handleProduce(
   const timeoutMs = produce.timeoutMs || limits.produceTimeoutMs;
   produce.timeoutMs = Math.min(timeoutMs, limits.produceTimeoutMsMax);
   return broker
-    .produce(requests.produceRequest.fromWire(produce, origin))
+    .produce(requests.produceRequestFromWire(produce, origin))
     .then((receipt) =>
-      encodeProduceReceipt(correlationId, responses.produceReceipt.toWire(receipt)),
+      encodeProduceReceipt(correlationId, responses.produceReceiptToWire(receipt)),
     );
 }
 
@@ -228,7 +228,7 @@ async function aboutTopics(
       });
     }
     case 'createTopic': {
-      const request = requests.createTopicRequest.fromWire(frame.createTopic!);
+      const request = requests.createTopicRequestFromWire(frame.createTopic!);
       const created = await change(() => broker.createTopic(request), context);
       return encodeResponse(frame.correlationId, {
         createTopic: responses.createdTopicToWire(created),
@@ -252,7 +252,7 @@ async function aboutTopics(
       });
     }
     case 'alterTopicConfig': {
-      const { name, changes } = requests.alterTopicConfigRequest.fromWire(frame.alterTopicConfig!);
+      const { name, changes } = requests.alterTopicConfigRequestFromWire(frame.alterTopicConfig!);
       await change(() => broker.alterTopicConfig(name, changes), context);
       return encodeResponse(frame.correlationId, { alterTopicConfig: {} });
     }
@@ -262,5 +262,5 @@ async function aboutTopics(
 }
 
 export function errorFrame(correlationId: number, error: BrokerError): ResponseChunks {
-  return encodeResponse(correlationId, { error: responses.errorResponse.toWire(error) });
+  return encodeResponse(correlationId, { error: responses.errorResponseToWire(error) });
 }

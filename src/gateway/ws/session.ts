@@ -394,13 +394,13 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
       'LEADER_NOT_AVAILABLE',
       `No leader has responded to this broker for ${Math.round(stalledMs)} ms; it keeps trying. ${why}`,
     );
-    const error = responses.errorResponse.toWire(this.note('subscribe', reported));
+    const error = responses.errorResponseToWire(this.note('subscribe', reported));
     const subscriptionStalled = { error, stalledMs: Math.round(stalledMs) };
     this.send(encodeResponse(id, { subscriptionStalled }));
   }
 
   ended(id: number, cause: unknown, nextOffset: Offset): void {
-    const error = responses.errorResponse.toWire(this.note('subscribe', cause));
+    const error = responses.errorResponseToWire(this.note('subscribe', cause));
     this.send(encodeResponse(id, { subscriptionEnded: { error, nextOffset } }));
   }
 

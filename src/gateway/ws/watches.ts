@@ -4,7 +4,7 @@
  * the diff from the version that was last sent. Diffs are never queued, so a slow client gets
  * fewer, larger ones.
  */
-import { errorResponse } from '../../api/wire/responses.ts';
+import { errorResponseToWire } from '../../api/wire/responses.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
 import type { ConnectionGuard } from '../../platform/connection-guard.ts';
@@ -190,7 +190,7 @@ export class Watches {
     if (watch.error === message) return true;
     watch.error = message;
     const error = this.session.note('watch', cause);
-    const viewChanged = { error: errorResponse.toWire(error) };
+    const viewChanged = { error: errorResponseToWire(error) };
     this.session.sendView(encodeResponse(id, { viewChanged }));
     return error.retriable;
   }

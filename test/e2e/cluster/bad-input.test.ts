@@ -6,7 +6,7 @@ import type { WebSocket } from 'ws';
 import { BatchBuilder } from '../../../src/record/batch-builder.ts';
 import type { FlotillaConnection } from '../../../src/client/connection/node-connection.ts';
 import { BrokerError } from '../../../src/model/errors.ts';
-import { errorResponse } from '../../../src/api/wire/responses.ts';
+import { errorResponseFromWire } from '../../../src/api/wire/responses.ts';
 import {
   decodeServerFrame,
   encodeRequest,
@@ -75,7 +75,7 @@ class RawClient {
 
   async errorOf(id: number, request: Request): Promise<BrokerError> {
     const { error } = await this.ask(id, request);
-    return errorResponse.fromWire(error!);
+    return errorResponseFromWire(error!);
   }
 
   /** Checks that the broker still serves this client. */
@@ -131,7 +131,7 @@ describe('a subscription', () => {
     expect(error).toMatchObject({ errorName: 'INVALID_REQUEST', retriable: false });
     expect(error.message).toContain(String(CREDIT_MAX));
     const { subscriptionEnded } = await raw.next(5);
-    expect(errorResponse.fromWire(subscriptionEnded!.error!).errorName).toBe('INVALID_REQUEST');
+    expect(errorResponseFromWire(subscriptionEnded!.error!).errorName).toBe('INVALID_REQUEST');
     await produce(plainBatch('for the other one'));
     expect((await raw.next(6)).subscribedRecords).toBeTruthy();
     await raw.expectServed();
