@@ -46,7 +46,7 @@ const KEPT_SHARE_MIN = 1 / 4;
  */
 export function copyIfSmallView(bytes: Uint8Array): Uint8Array {
   const isMostOfIt = bytes.length >= KEPT_SHARE_MIN * bytes.buffer.byteLength;
-  return isMostOfIt ? bytes : bytes.slice();
+  return isMostOfIt ? bytes : new Uint8Array(bytes);
 }
 
 /**

@@ -44,6 +44,8 @@ const PUSH_TIMEOUT_FACTOR = 4;
 const PROGRESS_BYTES_MIN = 64 * 1024;
 /** With this much waiting here, the client counts as congested, as it does with a full socket. */
 const CONGESTED = { bytes: 8 * 1024 * 1024, frames: 256 };
+/** A smaller frame is copied before it waits, because it would keep a far larger buffer alive. */
+const VIEW_BYTES_MIN = 16 * 1024;
 /** How long a closed connection may keep sending its buffered data. */
 const LINGER_MS = 1000;
 
@@ -151,7 +153,9 @@ export class SendQueue implements FrameOwner {
     this.sendingSinceMs ??= this.clock.monotonic();
     if (!isParked && this.isEmpty && this.mayPass(bytes)) this.pass(frame, bytes);
     else {
-      this.frames.push(isParked ? frame : this.memory.unsent.add(frame, bytes, this));
+      this.frames.push(
+        isParked ? frame : this.memory.unsent.add(ownIfSmall(frame, bytes), bytes, this),
+      );
       this.queuedBytes += bytes;
     }
     this.pump(wasCongested);
@@ -341,4 +345,8 @@ export class SendQueue implements FrameOwner {
     this.socketBytes = bytes;
     this.tlsBuffer?.growTo(bytes);
   }
+}
+
+function ownIfSmall(chunks: readonly Uint8Array[], bytes: number): readonly Uint8Array[] {
+  return bytes < VIEW_BYTES_MIN ? [joinChunks(chunks)] : chunks;
 }

@@ -12,6 +12,9 @@ const PAGE_LOADS = 24;
 /** With many pages, a step covers one period of progress reports, pings and pull requests. */
 const SECONDS = { warmUp: 30, short: 6, period: 30, rate: 4 };
 
+/** After each group of pages, the pushes of this many records fill a block of Node's buffer pool. */
+const ARRIVAL = { pages: 50, records: 300, rate: 2000 };
+
 export interface Sizes {
   readonly pages: number;
   readonly backlog: number;
@@ -42,8 +45,20 @@ export async function measure(servers: Servers, sizes: Sizes, log: (line: string
   };
   const idle = async (seconds: number) =>
     (await cost(() => sleep(1000 * seconds * sizes.scale))).cores;
+  let opened = 0;
+  /** Returns the CPU time of the arrivals. Pages that arrive at once would share their buffers. */
+  const growTo = async (readers: number): Promise<number> => {
+    let cpuMs = 0;
+    while (opened < readers) {
+      opened = Math.min(opened + ARRIVAL.pages, readers);
+      cpuMs += (await cost(() => pages.call('growTo', opened))).cpuMs;
+      await writer.call('write', ARRIVAL.records, ARRIVAL.rate, opened);
+      await pages.call('receive', ARRIVAL.records);
+    }
+    return cpuMs;
+  };
   const run = async (readers: number, seconds: number, rate = RATE) => {
-    await pages.call('growTo', readers);
+    await growTo(readers);
     await pages.call('takePauseMs');
     const records = Math.ceil(rate * seconds * sizes.scale);
     let p99Ms = Infinity;
@@ -69,7 +84,7 @@ export async function measure(servers: Servers, sizes: Sizes, log: (line: string
   const few = await run(FEW_PAGES, SECONDS.short);
   const beforeKb = residentKbOf(servers);
   const some = await run(somePages(sizes), SECONDS.period);
-  const start = await cost(() => pages.call('growTo', sizes.pages));
+  const startCpuMs = await growTo(sizes.pages);
   log(`${sizes.pages} pages have started`);
   const idleCores = (await idle(SECONDS.period)) - emptyCores;
   const all = await run(sizes.pages, SECONDS.period);
@@ -81,7 +96,7 @@ export async function measure(servers: Servers, sizes: Sizes, log: (line: string
     all,
     idleCores,
     pageKb,
-    startMs: start.cpuMs / (sizes.pages - somePages(sizes)),
+    startMs: startCpuMs / (sizes.pages - somePages(sizes)),
     firstLoadMs: median(loadsMs.slice(0, servers.urls.length)),
     repeatedLoadMs: median(loadsMs.slice(servers.urls.length)),
   };

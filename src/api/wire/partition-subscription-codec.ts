@@ -114,7 +114,8 @@ export function subscribeRequestFromWire(
     from: startFromWire(wire),
     credit,
     tellStalls: wire.tellStalls ?? false,
-    keyPrefix: wire.keyPrefix?.length ? wire.keyPrefix : undefined,
+    // A view would keep the request's read buffer alive for as long as the subscription.
+    keyPrefix: wire.keyPrefix?.length ? new Uint8Array(wire.keyPrefix) : undefined,
     ...(wire.isExactKey ? { isExactKey: true } : {}),
     ...(wire.keepAliveMs ? { keepAliveMs: wire.keepAliveMs } : {}),
     ...(wire.readUncommitted ? { readUncommitted: true } : {}),

@@ -266,7 +266,8 @@ export class ClassicMembership {
   private synced(input: MemberInput & { kind: 'synced' }, nowMs: number): void {
     if (this.state.kind !== 'syncing' || input.request !== this.lastRequest) return;
     const { generationId, leader, protocolName } = this.state.joined;
-    const { assignment } = input.response;
+    // A view would keep the response's read buffer alive for the whole generation.
+    const assignment = new Uint8Array(input.response.assignment);
     const generation = { ...this.identity(generationId), leader, protocolName, assignment };
     this.state = { kind: 'stable', generation };
     this.retries = 0;

@@ -147,7 +147,8 @@ function keysOf(options: ReadOptions): WantedKeys | undefined {
   if (given === undefined) {
     throw new KafkaJSNonRetriableError(`${name} has no value; omit it to read all keys.`);
   }
-  return { prefix: encodeKey(given), isWhole: name === 'key' };
+  // The filter lasts as long as the read, so it must not be a slice of Node's buffer pool.
+  return { prefix: new Uint8Array(encodeKey(given)), isWhole: name === 'key' };
 }
 
 export function isWanted(wanted: WantedKeys, key: Uint8Array | null): boolean {

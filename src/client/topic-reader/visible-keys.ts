@@ -2,7 +2,6 @@
 import { allowedKeysOf } from '../../model/token-permission-restrictions.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 import { claimsOf } from '../login/token-claims.ts';
-import { encodeText } from '../producer/encode-message.ts';
 import { isWanted, type WantedKeys } from './read-options.ts';
 
 export type VisibleKeys = readonly WantedKeys[];
@@ -12,6 +11,8 @@ export class FlotillaGrantsChanged extends KafkaJSNonRetriableError {
   override name = 'FlotillaGrantsChanged';
 }
 
+/** These bytes last as long as a table, so they must not be slices of Node's buffer pool. */
+const encoder = new TextEncoder();
 const ALL: WantedKeys = { prefix: new Uint8Array(), isWhole: false };
 
 /** Returns undefined if the token is malformed, or has no grant for the topic. */
@@ -25,8 +26,8 @@ export function visibleKeys(
   const allowed = allowedKeysOf(claims.grants, 'read', topic);
   if (allowed === undefined) return [wanted];
   const granted = [
-    ...allowed.prefixes.map((text) => ({ prefix: encodeText(text), isWhole: false })),
-    ...allowed.exact.map((text) => ({ prefix: encodeText(text), isWhole: true })),
+    ...allowed.prefixes.map((text) => ({ prefix: encoder.encode(text), isWhole: false })),
+    ...allowed.exact.map((text) => ({ prefix: encoder.encode(text), isWhole: true })),
   ];
   if (granted.length === 0) return undefined;
   return includes(granted, wanted) ? [wanted] : granted.filter((one) => includes([wanted], one));

@@ -4,6 +4,7 @@
  * offset and epoch match its entry. Decoded batches are views of the frame, not copies.
  */
 import { MalformedBytes, type ByteReader } from '../../base/byte-reader.ts';
+import { copyIfSmallView } from '../../base/bytes.ts';
 import { crc32c } from '../../base/crc32c.ts';
 import { uuidToBytes, uuidToText } from '../../base/kafka-uuid-base64url.ts';
 import { spansGap } from '../../model/compaction-gap-entry.ts';
@@ -335,7 +336,8 @@ function decodeInstallSnapshot(
   wire: flotilla.peer.v1.InstallSnapshotRequest,
   payloads: ByteReader,
 ): Message {
-  const state = payloads.bytes(wire.stateSize);
+  // The log keeps the state, and the frame may hold the batches of other partitions.
+  const state = copyIfSmallView(payloads.bytes(wire.stateSize));
   if (crc32c(state) !== wire.stateCrc32c) throw new MalformedBytes('a snapshot fails its checksum');
   if (!wire.base) throw new MalformedBytes('a snapshot has no base');
   const {

@@ -2,6 +2,7 @@
 import type { ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import { takenBytesOf, type WritingSocket } from '../../../base/socket-write-progress.ts';
+import { copyIfSmallView } from '../../../base/bytes.ts';
 import type { Clock } from '../../../platform/clock.ts';
 import { Condition } from '../../../platform/timers.ts';
 import type { ResponseMemory } from '../../response-memory.ts';
@@ -56,8 +57,10 @@ export class ResponseStream implements OutgoingConnection {
   }
 
   sendPart(part: Uint8Array): void {
+    // Behind unsent bytes, each small part would keep a block of Node's buffer pool alive.
+    const bytes = this.bufferedBytes > 0 ? copyIfSmallView(part) : part;
     this.writes += 1;
-    this.response.write(part, this.written);
+    this.response.write(bytes, this.written);
   }
 
   /** Returns undefined if there is room already. Disconnects a client that stops reading. */

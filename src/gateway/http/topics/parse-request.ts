@@ -31,7 +31,7 @@ export interface ReadOptions {
   /** The default is `fail`, except that a read without an end may start at any time. */
   readonly gapPolicy: 'continue' | 'fail' | undefined;
   readonly partition: number | undefined;
-  readonly keyPrefix: Buffer | undefined;
+  readonly keyPrefix: Uint8Array | undefined;
   /** True if a record's key must equal `keyPrefix`, instead of only starting with it. */
   readonly isExactKey: boolean;
 }
@@ -67,7 +67,7 @@ export function parseReadOptions(
     isBounded: query.has('until'),
     gapPolicy,
     partition,
-    keyPrefix: filter === undefined ? undefined : Buffer.from(query.get(filter)!, encoding),
+    keyPrefix: filter === undefined ? undefined : ownBytes(query.get(filter)!, encoding),
     isExactKey: filter === 'key' || filter === 'keyBase64',
   };
 }
@@ -95,7 +95,7 @@ function resumeAfter(lastEventId: string): Since {
 
 export interface WriteOptions {
   readonly isJsonLines: boolean;
-  readonly key: Buffer | null;
+  readonly key: Uint8Array | null;
   readonly headers: readonly RecordHeader[];
   readonly partition: number | undefined;
 }
@@ -116,10 +116,15 @@ export function parseWriteOptions(
   }
   return {
     isJsonLines,
-    key: key === null ? null : Buffer.from(key),
+    key: key === null ? null : ownBytes(key),
     headers: copyHeaders(query.get('headers'), headers),
     partition: partitionOf(query),
   };
+}
+
+/** Options last as long as a connection. A slice of Node's pool would keep 64 KiB alive. */
+function ownBytes(text: string, encoding?: BufferEncoding): Uint8Array {
+  return new Uint8Array(Buffer.from(text, encoding));
 }
 
 /** Turns the listed request headers into record headers, and skips those that are absent. */
@@ -132,7 +137,7 @@ function copyHeaders(list: string | null, headers: IncomingHttpHeaders): RecordH
     if (CREDENTIALS.test(key)) throw invalidRequest(`The header ${key} cannot be stored.`);
     // Node reads headers as Latin-1.
     return Object.hasOwn(headers, key)
-      ? [{ key, value: Buffer.from(String(headers[key]), 'latin1') }]
+      ? [{ key, value: ownBytes(String(headers[key]), 'latin1') }]
       : [];
   });
 }
