@@ -103,11 +103,11 @@ export class BatchQueue {
     const last = batch.parts.at(-1)?.owner;
     if (last instanceof SingleSends) {
       batch.extendPart();
-      return last.add(bytes);
+      return last.add(send);
     }
     const sends = new SingleSends(topic, this.partition, startedMs, owner);
     batch.endPart(sends, undefined, 0, batch.recordsCount - 1);
-    return sends.add(bytes);
+    return sends.add(send);
   }
 
   /**

@@ -1,11 +1,10 @@
 /** What the record sender knows about records that have no outcome yet. */
 import type { ProduceReceipt } from '../../api/broker-api.ts';
 import type { RecordMetadata } from '../types/producer.ts';
+import type { Space } from './send-buffer.ts';
 
-export interface Delivery {
+export interface Delivery extends Space {
   readonly topic: string;
-  /** The space that the records occupy in the producer's buffer. */
-  readonly bytes: number;
   /** Resolves when every record has an outcome, and never rejects. */
   end(): Promise<void>;
 }

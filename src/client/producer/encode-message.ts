@@ -27,6 +27,26 @@ export function encodeKey(key: BytesLike): Uint8Array {
   return typeof key === 'string' && key[0] === NO_TEXT ? keyBytes(key) : encodeText(key);
 }
 
+export function copyIfBytes<T>(value: T): T | Uint8Array {
+  return ArrayBuffer.isView(value) ? new Uint8Array(bytesOf(value)!) : value;
+}
+
+/** Copies the key and the headers, which the caller may change while the message waits. */
+export function snapshotOf<T extends Pick<Message, 'key' | 'headers'>>(message: T): T {
+  const { key, headers } = message;
+  const copy = { ...message };
+  if (key) copy.key = copyIfBytes(key);
+  // Headers of another type, such as a Map, are left for the producer to reject.
+  if (!headers || typeof headers !== 'object' || Symbol.iterator in headers) return copy;
+  copy.headers = Object.fromEntries(
+    Object.entries(headers).map(([name, value]) => [
+      name,
+      Array.isArray(value) ? value.map(copyIfBytes) : copyIfBytes(value),
+    ]),
+  );
+  return copy;
+}
+
 /** UTF-8 would replace a lone surrogate with U+FFFD. */
 function wellFormed<T>(value: T): T {
   if (typeof value !== 'string' || value.isWellFormed()) return value;

@@ -2,12 +2,11 @@
 import type { RecordMetadata } from '../types/producer.ts';
 import type { Outcome, BatchSlice, SliceOwner } from './batch-result.ts';
 import { type Delivery, type DeliveryOwner, metadataOf } from './delivery.ts';
+import type { Space } from './send-buffer.ts';
 import { naming } from './send-errors.ts';
 
-export interface PendingSendOptions {
+export interface PendingSendOptions extends Space {
   readonly topic: string;
-  /** The space that the records of this `send` occupy in the producer's buffer. */
-  readonly bytes: number;
   readonly isTraced: boolean;
   readonly startedMs: number;
   /** The partition of each message. */
@@ -16,6 +15,10 @@ export interface PendingSendOptions {
 
 export class PendingSend implements SliceOwner, Delivery {
   readonly options: PendingSendOptions;
+  readonly topic: string;
+  readonly bytes: number;
+  readonly callBytes: number;
+  readonly startedMs: number;
   /**
    * Resolves with the metadata for each partition that was written to, in the order of the
    * `addPartition` calls.
@@ -32,23 +35,15 @@ export class PendingSend implements SliceOwner, Delivery {
 
   constructor(options: PendingSendOptions, owner: Pick<DeliveryOwner, 'ended'>) {
     this.options = options;
+    this.topic = options.topic;
+    this.bytes = options.bytes;
+    this.callBytes = options.callBytes;
+    this.startedMs = options.startedMs;
     this.owner = owner;
     this.promise = new Promise((resolve, reject) => {
       this.resolve = resolve;
       this.reject = reject;
     });
-  }
-
-  get topic(): string {
-    return this.options.topic;
-  }
-
-  get bytes(): number {
-    return this.options.bytes;
-  }
-
-  get startedMs(): number {
-    return this.options.startedMs;
   }
 
   /**

@@ -8,6 +8,7 @@ import { clientEvents } from '../instrumentation-events.ts';
 import type { Abortable } from '../types/config.ts';
 import type { Producer, ProducerConfig, ProducerEvents, Transaction } from '../types/producer.ts';
 import { ValidatingSender } from './validating-sender.ts';
+import { Backlog, budgetOf, heldBytesOf } from './backlog.ts';
 import { bytesInside } from './encode-message.ts';
 import { defaultPartitioner, type Partitioner } from './partitioners.ts';
 import { type ProducerSettings, producerSettings } from './producer-settings.ts';
@@ -21,6 +22,8 @@ import { CANCEL_SCHEDULED, PRODUCER, SCHEDULE } from '../options/producer.ts';
 import { copyOfError } from './send-errors.ts';
 
 const PRODUCER_EVENTS: ProducerEvents = clientEvents('producer');
+/** The measured heap of a pending `schedule` or `cancelScheduled`, apart from its contents. */
+const SCHEDULE_CALL_BYTES = 12 * 1024;
 
 /**
  * As in kafkajs, the returned functions do not use `this`, so they can be passed around
@@ -49,7 +52,7 @@ export function createProducer(
       // Scheduling may change the generated ids.
       const result = () => ({ ids: call.messages.map(({ id }) => id) });
       await producer
-        .scheduling((all, sending) => all.schedule(sending, call))
+        .scheduling(heldBytesOf(record.messages), (all, sending) => all.schedule(sending, call))
         .catch((error: Error) => {
           throw Object.assign(copyOfError(error), result());
         });
@@ -58,7 +61,9 @@ export function createProducer(
     cancelScheduled: async (request) => {
       checker.check(CANCEL_SCHEDULED, request);
       const call = cancelCall(request);
-      return producer.scheduling((all, sending) => all.cancel(sending, call));
+      return producer.scheduling(call.ids.join().length, (all, sending) =>
+        all.cancel(sending, call),
+      );
     },
     flush: () => producer.flush(),
     get ready() {
@@ -85,6 +90,7 @@ class FlotillaProducer {
   private readonly transactions: Transactions | undefined;
   /** Calls of `schedule` and `cancelScheduled` that have not ended. */
   private readonly scheduled = new Set<Promise<unknown>>();
+  private readonly backlog: Backlog;
   private disconnecting: Promise<void> | undefined;
   private state: 'connected' | 'disconnecting' | 'disconnected' = 'disconnected';
 
@@ -107,6 +113,7 @@ class FlotillaProducer {
         : ({ message, ...args }) => custom({ ...args, message: bytesInside(message, toBytes) });
     const { settings } = this;
     const { cluster } = this.parts;
+    this.backlog = new Backlog(budgetOf(cluster.options.platform.clock, settings));
     const connections = (this.connections = connectionsFor?.(cluster));
     this.sender = new RecordSender(cluster, settings, partitioner, { connections });
     cluster.closeWith({
@@ -195,6 +202,7 @@ class FlotillaProducer {
    * on first use.
    */
   async scheduling<Result>(
+    contentBytes: number,
     call: (all: typeof Schedule, sending: Schedule.Sending) => Promise<Result>,
   ): Promise<Result> {
     this.checkState();
@@ -202,6 +210,8 @@ class FlotillaProducer {
       parts: { cluster },
       sender,
     } = this;
+    const bytes = contentBytes + SCHEDULE_CALL_BYTES;
+    this.backlog.add(bytes);
     const ended = new AbortController();
     const sending = {
       cluster,
@@ -213,7 +223,13 @@ class FlotillaProducer {
     const startedMs = cluster.options.platform.clock.monotonic();
     const work = import('./scheduled-records.ts').then((all) => call(all, sending));
     const result = sender.inTime({ startedMs }, work);
-    result.catch((error: unknown) => ended.abort(error));
+    result.then(
+      () => this.backlog.remove(bytes, true),
+      (error: unknown) => {
+        this.backlog.remove(bytes, false);
+        ended.abort(error);
+      },
+    );
     this.scheduled.add(result);
     return result.finally(() => this.scheduled.delete(result));
   }

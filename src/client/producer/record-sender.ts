@@ -18,29 +18,40 @@ import { bytesMaxOf } from './batch-queue.ts';
 import { expired, isTransient, timedOut } from './classify-error.ts';
 import type { Delivery, DeliveryOwner } from './delivery.ts';
 import { PendingSend } from './pending-send.ts';
-import { encodeMessage } from './encode-message.ts';
+import { copyIfBytes, encodeMessage, snapshotOf } from './encode-message.ts';
 import { RecordAccumulator, type RecordAccumulatorOptions } from './record-accumulator.ts';
 import type { SendOptions } from './producer-batch.ts';
 import type { Partitioner } from './partitioners.ts';
 import type { ProducerSettings } from './producer-settings.ts';
-import { SendBuffer } from './send-buffer.ts';
-import { type Queued, TopicSendQueue } from './topic-send-queue.ts';
+import { type Budget, budgetOf, heldBytesOf } from './backlog.ts';
+import { allLeft, CallQueue, WaitingCall } from './call-queue.ts';
+import { SendBuffer, type Space, type Waiter } from './send-buffer.ts';
 import { naming, throwWithCallers } from './send-errors.ts';
 import type { TopicConnections } from './topic-connections.ts';
 
-interface Assignment {
-  readonly byPartition: ReadonlyMap<number, readonly NewRecord[]>;
-  /** The partition of each message. */
-  readonly partitions: readonly number[];
+interface SendRequest extends Space {
+  readonly topic: string;
+  messages: readonly Message[];
+  /** Undefined while a small send waits. See `detach`. */
+  records: readonly NewRecord[] | undefined;
+  readonly options: SendOptions;
+  readonly signal: AbortSignal | undefined;
+  /** True for the most common send, which shares its bookkeeping with others (`SingleSends`). */
+  readonly isSingle: boolean;
+  /** When `send` was called, on the wall clock and on the monotonic clock. */
+  readonly nowMs: number;
+  readonly startedMs: number;
 }
 
-interface SendRequest extends Queued {
-  readonly topic: string;
-  readonly messages: readonly Message[];
-  readonly records: readonly NewRecord[];
-  readonly options: SendOptions;
-  /** When `send` was called, on the monotonic clock. */
+/** The sends to one topic that wait for its partitions or for buffer space. */
+interface TopicQueue extends CallQueue {
+  lookup?: Lookup;
+}
+
+interface Lookup {
   readonly startedMs: number;
+  readonly result: Promise<PartitionMetadata[]>;
+  partitions?: PartitionMetadata[];
 }
 
 interface SharedParts {
@@ -54,15 +65,27 @@ interface SharedParts {
 
 /** The retry limit for a topic that does not exist, or does not exist yet. */
 const TOPIC_RETRIES_MAX = 5;
+/**
+ * Sends that get buffer space within this time of each other share one metadata request, and fail
+ * together if the topic is unknown.
+ */
+const SHARED_LOOKUP_MS = 200;
+/** The measured heap of a pending send of one record, apart from the record. */
+const SINGLE_BYTES = 512;
+/** The heap for each of these: any other send, a typed topic or transaction, and waiting. */
+const LAYER_BYTES = 1536;
+/** The size of a block of Node's buffer pool. A larger send fills the blocks that it keeps alive. */
+const DETACHED_BYTES_MAX = 64 * 1024;
 
 export class RecordSender implements DeliveryOwner {
   readonly buffer: SendBuffer;
+  private readonly budget: Budget;
   private readonly cluster: Cluster;
   private readonly settings: ProducerSettings;
   readonly partitioner: Partitioner;
   private readonly accumulator: RecordAccumulator;
   /** A queue for each topic that has waiting sends. */
-  private readonly queues = new Map<string, TopicSendQueue<SendRequest>>();
+  private readonly queues = new Map<string, TopicQueue>();
   private readonly connections: TopicConnections | undefined;
   /** With `connections`, the buffers in use. A stalled topic leaves room for the others. */
   private readonly buffers = new Map<string, SendBuffer>();
@@ -83,7 +106,8 @@ export class RecordSender implements DeliveryOwner {
     this.partitioner = partitioner;
     this.topics = given?.topics;
     const { toBytes } = cluster.options.platform;
-    this.buffer = given?.buffer ?? this.newBuffer();
+    this.budget = budgetOf(cluster.options.platform.clock, settings);
+    this.buffer = given?.buffer ?? new SendBuffer(this.budget);
     const connections = (this.connections = given?.connections);
     this.accumulator = new RecordAccumulator({
       ...settings,
@@ -139,52 +163,57 @@ export class RecordSender implements DeliveryOwner {
     signal?: AbortSignal,
   ): Promise<RecordMetadata[]> {
     try {
-      return this.sendPrepared(this.prepare(topic, messages, options), signal);
+      return this.sendPrepared(this.prepare(topic, messages, options, signal));
     } catch (error) {
       return Promise.reject(error);
     }
   }
 
   /** Encodes the messages for a send. Throws if a message is invalid. */
-  prepare(topic: string, messages: readonly Message[], options: SendOptions): SendRequest {
+  prepare(
+    topic: string,
+    messages: readonly Message[],
+    options: SendOptions,
+    signal?: AbortSignal,
+  ): SendRequest {
     const { clock } = this.cluster.options.platform;
     const nowMs = clock.now();
-    const records = messages.map((message) => encodeMessage(message, nowMs));
+    const records = encodeAll(messages, nowMs);
     const bytes = bytesMaxOf(records);
     this.topics?.add(topic);
     if (options.compression !== 0 && bytes > DECOMPRESSED_BYTES_MAX) {
       records.forEach((record, at) => checkReadable(record, topic, at));
     }
     const startedMs = clock.monotonic();
-    const bufferDeadlineMs = startedMs + this.settings.bufferWaitMsMax;
-    return { topic, messages, records, bytes, options, startedMs, bufferDeadlineMs };
+    const isSingle = messages.length === 1 && signal === undefined && !options.isTraced;
+    const isWrapped = this.connections !== undefined || this.topics !== undefined;
+    const callBytes = SINGLE_BYTES + (isSingle ? 0 : LAYER_BYTES) + (isWrapped ? LAYER_BYTES : 0);
+    return {
+      topic,
+      messages,
+      records,
+      bytes,
+      callBytes,
+      options,
+      signal,
+      isSingle,
+      nowMs,
+      startedMs,
+    };
   }
 
-  sendPrepared(sending: SendRequest, signal?: AbortSignal): Promise<RecordMetadata[]> {
-    const { topic, messages } = sending;
+  sendPrepared(sending: SendRequest): Promise<RecordMetadata[]> {
+    const { messages, signal } = sending;
     if (messages.length === 0) return Promise.resolve([]);
     try {
       signal?.throwIfAborted();
-      const isPlain = messages.length === 1 && signal === undefined && !sending.options.isTraced;
-      const single = isPlain ? this.sendSingle(sending) : undefined;
-      if (single !== undefined) return single;
-      const delivery = isPlain ? undefined : this.sendAtOnce(sending);
-      const sent =
-        delivery !== undefined && signal === undefined
-          ? delivery.promise
-          : this.sendAbortable(delivery ?? this.queue(topic).add(sending, signal), signal);
-      return sent.catch(throwWithCallers);
+      const atOnce = this.sendAtOnce(sending);
+      if (atOnce !== undefined && sending.isSingle) return atOnce;
+      const sent = atOnce ?? this.sendInTurn(sending);
+      return (signal ? unlessAborted(sent, signal) : sent).catch(throwWithCallers);
     } catch (error) {
       return Promise.reject(error);
     }
-  }
-
-  private sendAbortable(
-    delivery: PendingSend | Promise<PendingSend>,
-    signal?: AbortSignal,
-  ): Promise<RecordMetadata[]> {
-    const sent = Promise.resolve(delivery).then(({ promise }) => promise);
-    return unlessAborted(sent, signal);
   }
 
   /**
@@ -198,7 +227,7 @@ export class RecordSender implements DeliveryOwner {
   /** Resolves when all earlier sends have succeeded or failed. */
   async flush(): Promise<void> {
     this.accumulator.flush();
-    await Promise.all([...this.queues.values()].map((queue) => queue.left()));
+    await Promise.all([...this.queues.values()].map(({ calls }) => allLeft(calls)));
     this.accumulator.flush();
     await Promise.all([...this.deliveries].map((delivery) => delivery.end()));
   }
@@ -215,66 +244,95 @@ export class RecordSender implements DeliveryOwner {
    * Enqueues the records immediately if possible. Returns undefined if the send has to wait for
    * earlier sends, topic metadata or buffer space.
    */
-  private sendAtOnce(sending: SendRequest): PendingSend | undefined {
-    const { topic, bytes } = sending;
+  private sendAtOnce(sending: SendRequest): Promise<RecordMetadata[]> | undefined {
+    const { topic } = sending;
     if (this.queues.has(topic)) return undefined;
     const partitions = this.cluster.topics.fresh(topic);
     if (partitions === undefined) return undefined;
-    const assignment = this.assign(sending, partitions);
-    if (!isKnown(assignment, partitions) || !this.bufferOf(topic).tryReserve(bytes))
+    const chosen = this.assign(sending, partitions);
+    if (!areKnown(chosen, partitions) || !this.bufferOf(topic).tryReserve(sending))
       return undefined;
-    return this.dispatch(sending, assignment);
+    return this.dispatch(sending, chosen);
   }
 
-  /** Like `sendAtOnce`, for the most common send, and with less garbage. */
-  private sendSingle(sending: SendRequest): Promise<RecordMetadata[]> | undefined {
-    const { topic, messages, records, bytes } = sending;
-    if (this.queues.has(topic)) return undefined;
-    const partitionMetadata = this.cluster.topics.fresh(topic);
-    if (partitionMetadata === undefined) return undefined;
-    const chosen = this.partitioner({ topic, partitionMetadata, message: messages[0]! });
-    const partition = wholeNumber('partition', chosen, 0);
-    if (!has(partitionMetadata, partition) || !this.bufferOf(topic).tryReserve(bytes))
-      return undefined;
-    return this.accumulator.to(topic, partition).addSingle(records[0]!, sending, this);
+  /** The send reserves buffer space first, and then waits for the partitions. */
+  private sendInTurn(sending: SendRequest): Promise<RecordMetadata[]> {
+    const { topic, bytes, callBytes, startedMs } = sending;
+    const buffer = this.bufferOf(topic);
+    const queue = this.queueOf(topic);
+    /** Set once the send has its space. */
+    let lookup: Lookup | undefined;
+    let wake: (() => void) | undefined;
+    const heldBytes = heldBytesOf(sending.messages) + callBytes + LAYER_BYTES;
+    const call: WaitingCall<number[], RecordMetadata[]> = new WaitingCall(
+      queue,
+      heldBytes,
+      sending.signal,
+      {
+        prepare: async () => {
+          if (!lookup) await new Promise<void>((resolve) => (wake = resolve));
+          if (!lookup) return [];
+          let partitions = (lookup.partitions ??= await this.inTime(sending, lookup.result));
+          let chosen = this.assign(sending, partitions);
+          if (areKnown(chosen, partitions)) return chosen;
+          // Partitions may have been added to the topic since its metadata was cached.
+          this.cluster.topics.forget(topic);
+          partitions = await this.inTime(sending, this.awaitPartitions(topic));
+          chosen = this.assign(sending, partitions);
+          if (areKnown(chosen, partitions)) return chosen;
+          throw unknownPartitions(topic, chosen, partitions);
+        },
+        start: (chosen) => {
+          this.lifetime.signal.throwIfAborted();
+          return this.dispatch(sending, chosen);
+        },
+        left: (hasStarted) => {
+          wake?.();
+          if (lookup && !hasStarted) return buffer.release(sending);
+          // The buffer goes on by itself after a waiter that it has refused.
+          if (!waiter.answer) return;
+          waiter.answer = undefined;
+          buffer.admitWaiters();
+        },
+      },
+    );
+    const waiter: Waiter = {
+      bytes,
+      callBytes,
+      startedMs,
+      answer: (error) => {
+        if (error) {
+          waiter.answer = undefined;
+          return call.fail(error);
+        }
+        lookup = this.lookUp(topic, queue);
+        wake?.();
+      },
+    };
+    if (bytes < DETACHED_BYTES_MAX) detach(sending);
+    buffer.reserve(waiter);
+    return call.outcome.promise;
   }
 
-  private queue(topic: string): TopicSendQueue<SendRequest> {
-    const known = this.queues.get(topic);
-    if (known !== undefined) return known;
-    const queue = new TopicSendQueue<SendRequest>({
-      clock: this.cluster.options.platform.clock,
-      buffer: this.bufferOf(topic),
-      findPartitions: () => {
-        // A connection for a backlog opens during the lookup.
-        this.clusterOf(topic);
-        return this.awaitPartitions(topic);
-      },
-      inTime: (sending, work) => this.inTime(sending, work),
-      dispatch: (sending, partitions) => this.dispatchTo(sending, partitions),
-      emptied: () => {
-        this.queues.delete(topic);
-        this.dropIdleBuffer(topic);
-      },
+  private queueOf(topic: string): TopicQueue {
+    let queue = this.queues.get(topic);
+    if (queue !== undefined) return queue;
+    queue = new CallQueue(this.bufferOf(topic).backlog, () => {
+      this.queues.delete(topic);
+      this.dropIdleBuffer(topic);
     });
     this.queues.set(topic, queue);
     return queue;
   }
 
-  private async dispatchTo(sending: SendRequest, known: PartitionMetadata[]): Promise<PendingSend> {
-    const { topic } = sending;
-    let partitions = known;
-    let assignment = this.assign(sending, partitions);
-    if (!isKnown(assignment, partitions)) {
-      // A record has a partition that is not in the cached metadata. Refresh the metadata, because
-      // partitions may have been added to the topic since it was cached.
-      this.cluster.topics.forget(topic);
-      partitions = await this.inTime(sending, this.awaitPartitions(topic));
-      assignment = this.assign(sending, partitions);
-    }
-    if (!isKnown(assignment, partitions)) throw unknownPartitions(topic, assignment, partitions);
-    this.lifetime.signal.throwIfAborted();
-    return this.dispatch(sending, assignment);
+  private lookUp(topic: string, queue: TopicQueue): Lookup {
+    const startedMs = this.cluster.options.platform.clock.monotonic();
+    if (queue.lookup && startedMs - queue.lookup.startedMs <= SHARED_LOOKUP_MS) return queue.lookup;
+    // A connection for a backlog opens during the lookup.
+    this.clusterOf(topic);
+    const result = this.awaitPartitions(topic);
+    result.catch(() => undefined);
+    return (queue.lookup = { startedMs, result });
   }
 
   /** Settles like `work`, or rejects at the send's delivery deadline. */
@@ -319,29 +377,39 @@ export class RecordSender implements DeliveryOwner {
     return unlessAborted(requested, signal);
   }
 
-  private assign(sending: SendRequest, partitionMetadata: PartitionMetadata[]): Assignment {
-    const { topic, messages, records } = sending;
-    const byPartition = new Map<number, NewRecord[]>();
-    const partitions = messages.map((message, i) => {
-      const chosen = this.partitioner({ topic, partitionMetadata, message });
-      const partition = wholeNumber('partition', chosen, 0);
-      const assigned = byPartition.get(partition);
-      if (assigned === undefined) byPartition.set(partition, [records[i]!]);
-      else assigned.push(records[i]!);
-      return partition;
-    });
-    return { byPartition, partitions };
+  /** Returns the partition of each message. */
+  private assign(
+    { topic, messages }: SendRequest,
+    partitionMetadata: PartitionMetadata[],
+  ): number[] {
+    return messages.map((message) =>
+      wholeNumber('partition', this.partitioner({ topic, partitionMetadata, message }), 0),
+    );
   }
 
-  private dispatch(sending: SendRequest, { byPartition, partitions }: Assignment): PendingSend {
-    const { topic, bytes, options, startedMs } = sending;
-    const isTraced = options.isTraced === true;
-    const delivery = new PendingSend({ topic, bytes, isTraced, startedMs, partitions }, this);
-    this.began(delivery);
-    for (const [partition, records] of byPartition) {
-      this.accumulator.to(topic, partition).add(records, options, delivery);
+  /** The delivery takes over the buffer space that was reserved for the send. */
+  private dispatch(sending: SendRequest, partitions: number[]): Promise<RecordMetadata[]> {
+    const { topic, bytes, callBytes, options, startedMs } = sending;
+    const records = sending.records ?? encodeAll(sending.messages, sending.nowMs);
+    if (sending.isSingle) {
+      return this.accumulator.to(topic, partitions[0]!).addSingle(records[0]!, sending, this);
     }
-    return delivery;
+    const byPartition = new Map<number, NewRecord[]>();
+    partitions.forEach((partition, at) => {
+      const assigned = byPartition.get(partition);
+      if (assigned === undefined) byPartition.set(partition, [records[at]!]);
+      else assigned.push(records[at]!);
+    });
+    const isTraced = options.isTraced === true;
+    const delivery = new PendingSend(
+      { topic, bytes, callBytes, isTraced, startedMs, partitions },
+      this,
+    );
+    this.began(delivery);
+    for (const [partition, assigned] of byPartition) {
+      this.accumulator.to(topic, partition).add(assigned, options, delivery);
+    }
+    return delivery.promise;
   }
 
   began(delivery: Delivery): void {
@@ -351,7 +419,7 @@ export class RecordSender implements DeliveryOwner {
   /** Called when a delivery has succeeded or failed, to release its buffer space. */
   ended(delivery: Delivery): void {
     this.deliveries.delete(delivery);
-    this.bufferOf(delivery.topic).release(delivery.bytes);
+    this.bufferOf(delivery.topic).release(delivery);
     this.dropIdleBuffer(delivery.topic);
   }
 
@@ -363,7 +431,7 @@ export class RecordSender implements DeliveryOwner {
   private bufferOf(topic: string): SendBuffer {
     if (this.connections === undefined) return this.buffer;
     let buffer = this.buffers.get(topic);
-    if (buffer === undefined) this.buffers.set(topic, (buffer = this.newBuffer()));
+    if (buffer === undefined) this.buffers.set(topic, (buffer = new SendBuffer(this.budget)));
     return buffer;
   }
 
@@ -372,16 +440,31 @@ export class RecordSender implements DeliveryOwner {
     this.buffers.delete(topic);
     this.connections!.drained(topic);
   }
-
-  private newBuffer(): SendBuffer {
-    const { clock } = this.cluster.options.platform;
-    const { bufferBytesMax: bytesMax, bufferWaitMsMax: waitMsMax } = this.settings;
-    return new SendBuffer({ clock, bytesMax, waitMsMax });
-  }
 }
 
-function isKnown({ byPartition }: Assignment, partitions: readonly PartitionMetadata[]): boolean {
-  return [...byPartition.keys()].every((partition) => has(partitions, partition));
+function encodeAll(messages: readonly Message[], nowMs: number): NewRecord[] {
+  return messages.map((message) => encodeMessage(message, nowMs));
+}
+
+/**
+ * Encoded text is a slice of Node's buffer pool, and the caller's bytes may be a slice of a fetched
+ * batch. A waiting send would keep all of that alive, so it keeps a copy of its messages instead.
+ */
+function detach(sending: SendRequest): void {
+  sending.messages = sending.messages.map((message, at) => {
+    const { key, value, partition, timestamp } = message;
+    // These fields may be getters, which a snapshot omits.
+    const copy = Object.assign({ key, partition }, snapshotOf(message));
+    copy.value = copyIfBytes(value);
+    // The caller may change a Date.
+    if (timestamp) copy.timestamp = sending.records![at]!.timestampMs;
+    return copy as Message;
+  });
+  sending.records = undefined;
+}
+
+function areKnown(chosen: readonly number[], partitions: readonly PartitionMetadata[]): boolean {
+  return chosen.every((partition) => has(partitions, partition));
 }
 
 /**
@@ -396,10 +479,10 @@ function has(partitions: readonly PartitionMetadata[], partition: number): boole
 
 function unknownPartitions(
   topic: string,
-  { byPartition }: Assignment,
+  chosen: readonly number[],
   partitions: readonly PartitionMetadata[],
 ): KafkaJSStaleTopicMetadataAssignment {
-  const unknown = [...byPartition.keys()].filter((partition) => !has(partitions, partition));
+  const unknown = [...new Set(chosen)].filter((partition) => !has(partitions, partition));
   return new KafkaJSStaleTopicMetadataAssignment(
     `Topic ${topic} has ${partitions.length} partitions, numbered from 0; there is no partition ${unknown.join(', ')}.`,
     { topic, unknownPartitions: unknown },

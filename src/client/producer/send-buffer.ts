@@ -1,120 +1,114 @@
 /**
- * Accounts for a producer's queued and in-flight bytes. When the buffer is full, senders wait in
- * FIFO order.
+ * Accounts for the memory of a producer's queued and in-flight sends. When the buffer is full,
+ * senders wait in FIFO order.
  */
 import { BoundedQueue } from '../../base/bounded-queue.ts';
 import { invariant } from '../../base/invariant.ts';
-import { abortable } from '../../platform/timers.ts';
-import type { Clock } from '../../platform/clock.ts';
-import { FlotillaBufferFull } from '../errors.ts';
+import type { Timer } from '../../platform/clock.ts';
+import { type Deferred, deferred } from '../deferred.ts';
+import { Backlog, type Budget, bufferFull, isOver, SPARE_BYTES } from './backlog.ts';
 
-interface Waiter {
+export interface Space {
+  /** The size of the records. */
   readonly bytes: number;
-  readonly admit: () => void;
-  /**
-   * Set when the sender stops waiting. Its entry stays in the queue and is skipped later, because
-   * removal is slow in a queue that may have hundreds of thousands of entries.
-   */
-  hasLeft?: boolean;
+  /** The promises and other objects of the calls. They can be larger than the records. */
+  readonly callBytes: number;
 }
 
-interface SendBufferOptions {
-  readonly clock: Clock;
-  readonly bytesMax: number;
-  readonly waitMsMax: number;
+export interface Waiter extends Space {
+  readonly startedMs: number;
+  /**
+   * Called once, with FlotillaBufferFull if no space was reserved in time. A sender that stops
+   * waiting clears it. Its entry is skipped later, because removal from a long queue is slow.
+   */
+  answer: ((error?: Error) => void) | undefined;
 }
 
 export class SendBuffer {
-  private readonly options: SendBufferOptions;
+  /** The size of the records alone. */
+  usedBytes = 0;
+  /** The sends that wait for space or for metadata. It also limits `waiters`. */
+  readonly backlog: Backlog;
+  private readonly budget: Budget;
   private readonly waiters = new BoundedQueue<Waiter>(Infinity);
-  /** The number of waiting senders, excluding those that have timed out or been aborted. */
-  private waiting = 0;
-  private used = 0;
+  private callBytes = 0;
+  /** Fires no later than the first waiter's deadline. */
+  private timer: Timer | undefined;
+  private whenReady: Deferred<void> | undefined;
 
-  constructor(options: SendBufferOptions) {
-    this.options = options;
-  }
-
-  get usedBytes(): number {
-    return this.used;
+  constructor(budget: Budget) {
+    this.budget = budget;
+    this.backlog = new Backlog(budget);
   }
 
   /**
-   * Reserves the bytes if there is space and no sender is waiting. A send larger than the buffer is
+   * Reserves the space if it is free and no sender is waiting. A send larger than the buffer is
    * admitted when the buffer is empty.
    */
-  tryReserve(bytes: number): boolean {
-    if (this.waiting > 0 || !this.hasCapacity(bytes)) return false;
-    this.used += bytes;
-    return true;
+  tryReserve(space: Space): boolean {
+    return this.waiters.size === 0 && this.take(space);
   }
 
-  /** Rejects with FlotillaBufferFull if there is no space by `byMs`, on the monotonic clock. */
-  reserve(bytes: number, byMs: number, signal?: AbortSignal): Promise<void> {
-    if (this.tryReserve(bytes)) return Promise.resolve();
-    const { clock, bytesMax, waitMsMax } = this.options;
-    return abortable((resolve, reject) => {
-      const waiter: Waiter = {
-        bytes,
-        admit: () => {
-          this.used += bytes;
-          timer.cancel();
-          resolve();
-        },
-      };
-      const timer = clock.setTimer(Math.max(byMs - clock.monotonic(), 0), () => {
-        this.leave(waiter);
-        reject(
-          new FlotillaBufferFull(
-            `The producer's buffer of ${bytesMax} bytes stayed full for ${waitMsMax} ms; wait for earlier sends to complete, or raise bufferBytesMax.`,
-          ),
-        );
-      });
-      this.join(waiter);
-      return () => {
-        timer.cancel();
-        this.leave(waiter);
-      };
-    }, signal);
+  reserve(waiter: Waiter): void {
+    this.waiters.offer(waiter);
+    if (this.waiters.size === 1) this.admitWaiters();
   }
 
-  release(bytes: number): void {
-    this.used -= bytes;
-    invariant(this.used >= 0, 'no more bytes are released than were reserved');
+  release({ bytes, callBytes }: Space): void {
+    this.count(-bytes, -callBytes);
+    invariant(this.usedBytes >= 0, 'no more bytes are released than were reserved');
     this.admitWaiters();
   }
 
-  /** Resolves when the buffer has free space and no earlier sender is waiting for it. */
+  /** Resolves when the buffer has free space and no sender is waiting for it. */
   ready(): Promise<void> {
-    if (this.waiting === 0 && this.hasCapacity(1)) return Promise.resolve();
-    return new Promise((resolve) => this.join({ bytes: 0, admit: resolve }));
+    const { promise } = (this.whenReady ??= deferred());
+    this.admitWaiters();
+    return promise;
+  }
+
+  /** Call this when a sender has left the backlog. */
+  admitWaiters(): void {
+    const { budget, waiters } = this;
+    const { clock, settings } = budget;
+    let error: Error | undefined;
+    for (let { first } = waiters; first !== undefined; { first } = waiters) {
+      const isLate = first.answer !== undefined && !this.take(first);
+      const leftMs = isLate ? first.startedMs + settings.bufferWaitMsMax - clock.monotonic() : 0;
+      if (leftMs > 0) {
+        this.timer ??= clock.setTimer(Math.ceil(leftMs), () => {
+          this.timer = undefined;
+          this.admitWaiters();
+        });
+        return;
+      }
+      waiters.poll();
+      first.answer?.(isLate ? (error ??= bufferFull(budget)) : undefined);
+    }
+    this.timer?.cancel();
+    this.timer = undefined;
+    if (!this.hasCapacity(1) || isOver(budget, budget.waitingBytes)) return;
+    this.whenReady?.resolve();
+    this.whenReady = undefined;
   }
 
   private hasCapacity(bytes: number): boolean {
-    return this.used === 0 || this.used + bytes <= this.options.bytesMax;
+    const { budget, usedBytes } = this;
+    if (usedBytes === 0) return true;
+    if (usedBytes + bytes > budget.settings.bufferBytesMax) return false;
+    const isSpare = usedBytes + this.callBytes + bytes <= SPARE_BYTES;
+    return isSpare || !isOver(budget, budget.bufferedBytes + bytes);
   }
 
-  private join(waiter: Waiter): void {
-    this.waiters.offer(waiter);
-    this.waiting += 1;
+  private take({ bytes, callBytes }: Space): boolean {
+    if (!this.hasCapacity(bytes)) return false;
+    this.count(bytes, callBytes);
+    return true;
   }
 
-  private leave(waiter: Waiter): void {
-    if (waiter.hasLeft === true) return;
-    waiter.hasLeft = true;
-    this.waiting -= 1;
-    this.admitWaiters();
-  }
-
-  private admitWaiters(): void {
-    for (let { first } = this.waiters; first !== undefined; { first } = this.waiters) {
-      const isWaiting = first.hasLeft !== true;
-      if (isWaiting && !this.hasCapacity(Math.max(first.bytes, 1))) return;
-      this.waiters.poll();
-      if (!isWaiting) continue;
-      first.hasLeft = true;
-      this.waiting -= 1;
-      first.admit();
-    }
+  private count(bytes: number, callBytes: number): void {
+    this.usedBytes += bytes;
+    this.callBytes += callBytes;
+    this.budget.bufferedBytes += bytes + callBytes;
   }
 }

@@ -44,6 +44,7 @@ export function throwWithCallers(error: unknown): never {
   const here = new Error();
   throw copyOfError(error, () => {
     const callers = here.stack?.split('\n').slice(2) ?? [];
-    return [error.stack, ...callers].join('\n');
+    // A send that has waited passes through this function twice.
+    return [error.stack, ...callers.filter((line) => !error.stack?.includes(line))].join('\n');
   });
 }

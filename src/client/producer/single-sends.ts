@@ -6,12 +6,11 @@ import type { RecordMetadata } from '../types/producer.ts';
 import type { BatchSlice, Outcome, SliceOwner } from './batch-result.ts';
 import { type Delivery, type DeliveryOwner, metadataOf } from './delivery.ts';
 import type { SendOptions } from './producer-batch.ts';
+import type { Space } from './send-buffer.ts';
 import { naming, throwWithCallers } from './send-errors.ts';
 
-export interface SingleSend {
+export interface SingleSend extends Space {
   readonly topic: string;
-  /** The space that the record takes in the producer's buffer. */
-  readonly bytes: number;
   readonly options: SendOptions;
   readonly startedMs: number;
 }
@@ -24,6 +23,7 @@ interface Settled {
 export class SingleSends implements SliceOwner, Delivery {
   readonly startedMs: number;
   bytes = 0;
+  callBytes = 0;
   readonly topic: string;
   private readonly partition: number;
   private readonly owner: DeliveryOwner;
@@ -43,8 +43,9 @@ export class SingleSends implements SliceOwner, Delivery {
     owner.began(this);
   }
 
-  add(bytes: number): Promise<RecordMetadata[]> {
+  add({ bytes, callBytes }: Space): Promise<RecordMetadata[]> {
     this.bytes += bytes;
+    this.callBytes += callBytes;
     return this.promise.then(this.answerNext);
   }
 

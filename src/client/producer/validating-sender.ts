@@ -62,9 +62,9 @@ export class ValidatingSender {
     // Prepare all topics first, so that nothing is sent if one is invalid.
     const prepared = mergeTopics(topicMessages).map(({ topic, messages }) => {
       for (const { partition } of messages) wholeNumber('partition', partition ?? 0, 0);
-      return this.options.sender.prepare(topic, messages, options);
+      return this.options.sender.prepare(topic, messages, options, signal);
     });
-    const [first, ...more] = prepared.map((one) => this.options.sender.sendPrepared(one, signal));
+    const [first, ...more] = prepared.map((one) => this.options.sender.sendPrepared(one));
     if (first === undefined || more.length === 0) return first ?? [];
     return (await Promise.all([first, ...more])).flat();
   }

@@ -11,6 +11,8 @@ import { Lifecycle } from '../lifecycle.ts';
 import { PRODUCER } from '../options/producer.ts';
 import { optionalDuration } from '../parse-numbers.ts';
 import type { ClientPlatform } from '../platform-interface.ts';
+import { Backlog, type Budget, budgetOf } from '../producer/backlog.ts';
+import { CallQueue } from '../producer/call-queue.ts';
 import { createProducer } from '../producer/producer.ts';
 import { producerSettings } from '../producer/producer-settings.ts';
 import { retryOptions } from '../retry.ts';
@@ -83,11 +85,14 @@ export class SharedProducer {
   readonly encodeMsMax: number;
   /** How long a call waits for the connection. Undefined if the application limits the retries. */
   readonly connectMsMax: number | undefined;
-  /** For each topic with waiting calls: resolves when all have reached the producer or failed. */
-  readonly waiting = new Map<string, Promise<void>>();
+  /** The calls that have not reached the producer, for each topic that has some. */
+  readonly waiting = new Map<string, CallQueue>();
+  /** The last failure to connect. Each attempt has its own object. */
+  failure: { readonly error: unknown } | undefined;
   /** The topic objects that have sent and are not closed. */
   users = 0;
   isConnected = false;
+  private readonly budget: Budget;
   private readonly platform: ClientPlatform;
   private readonly lifecycle: Lifecycle;
   private readonly closed: () => void;
@@ -118,19 +123,29 @@ export class SharedProducer {
     });
     this.topics = topics;
     this.producer = tracer?.producer(producer) ?? producer;
-    const { deadlineMs } = producerSettings(config, client.retry);
+    const settings = producerSettings(config, client.retry);
+    const { deadlineMs } = settings;
+    this.budget = budgetOf(this.clock, settings);
     const { retries } = retryOptions(client.retry, config.retry);
     this.encodeMsMax = deadlineMs;
     this.connectMsMax = retries === undefined && deadlineMs < Infinity ? deadlineMs : undefined;
   }
 
-  /** Concurrent calls share one attempt. After a failure, the next call tries again. */
+  queueOf(topic: string): CallQueue {
+    const { waiting, budget } = this;
+    const queue =
+      waiting.get(topic) ?? new CallQueue(new Backlog(budget), () => waiting.delete(topic));
+    waiting.set(topic, queue);
+    return queue;
+  }
+
+  /** Concurrent calls share one attempt, which sets `isConnected` or `failure`. */
   connect(): Promise<void> {
     this.connecting ??= this.producer.connect().then(
       () => void (this.isConnected = true),
       (error: unknown) => {
         this.connecting = undefined;
-        throw error;
+        this.failure = { error };
       },
     );
     return this.connecting;

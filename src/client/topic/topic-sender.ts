@@ -12,26 +12,28 @@ import {
   KafkaJSNumberOfRetriesExceeded,
 } from '../errors.ts';
 import type { Resource } from '../lifecycle.ts';
+import { heldBytesOf } from '../producer/backlog.ts';
+import { allLeft, type AnyCall, WaitingCall } from '../producer/call-queue.ts';
 import { throwWithCallers } from '../producer/send-errors.ts';
-import { unlessAborted } from '../retry.ts';
 import type { Message, Producer } from '../types/producer.ts';
 import { isPromise, type MaybePromise } from './maybe-promise.ts';
 import type { SharedProducer } from './shared-producers.ts';
 
 type Call<Result> = (producer: Producer, messages: Message[]) => Promise<Result>;
 
+/** The measured heap of a waiting call with a topic object of its own, apart from its messages. */
+const WAITING_BYTES = 4096;
+
 export class TopicSender {
   private readonly topic: string;
   private readonly context: ClientContext;
   private readonly acquire: () => SharedProducer;
   private shared: SharedProducer | undefined;
-  /** Aborted when the object is about to close, so that no waiting call connects again. */
-  private readonly lifetime = new AbortController();
   /** Open while calls wait to reach the producer. */
   private readonly waiting: Resource = {
     stage: 'calls',
-    stop: () => this.finish(this.last).then(() => this.abortWaiting()),
-    flush: () => this.last,
+    stop: () => this.finish(allLeft(this.calls)).then(() => this.abortWaiting()),
+    flush: () => allLeft(this.calls),
     abort: () => this.abortWaiting(),
   };
   /** Open while calls have no outcome. */
@@ -40,8 +42,8 @@ export class TopicSender {
     stop: () => this.flush(),
     abort: () => this.abortPending(),
   };
-  /** Resolves when this object's waiting calls have reached the producer or failed. */
-  private last: Promise<void> | undefined;
+  /** This object's calls that have not reached the producer. */
+  private readonly calls = new Set<AnyCall>();
   /** Rejects each call that has no outcome. */
   private readonly rejecters = new Set<(error: unknown) => void>();
   private drained: Deferred<void> | undefined;
@@ -95,29 +97,45 @@ export class TopicSender {
     call: Call<Result>,
     signal: AbortSignal | undefined,
   ): Promise<Result> {
-    const { topic, shared } = this;
-    const { waiting, producer } = shared!;
+    const { calls } = this;
+    const shared = this.shared!;
     const { lifecycle } = this.context;
+    const { failure, clock } = shared;
+    const startedMs = clock.monotonic();
+    // If the call is refused, nothing else handles a validator's rejection.
+    if (isPromise(encoded)) encoded.then(undefined, () => undefined);
+    signal?.throwIfAborted();
+    lifecycle.checkOpen('calls');
+    const waiting: WaitingCall<Message[], Result> = new WaitingCall(
+      shared.queueOf(this.topic),
+      WAITING_BYTES,
+      signal,
+      {
+        prepare: async () => {
+          if (isPromise(encoded))
+            await this.encodeInTime(Promise.race([encoded, waiting.left()]), startedMs);
+          if (!shared.isConnected) await this.connectInTime(waiting, startedMs, failure);
+          // The validator of a call that has left may never finish.
+          return waiting.hasLeft ? [] : encoded;
+        },
+        start: (messages) => call(shared.producer, messages),
+        left: () => {
+          calls.delete(waiting);
+          if (calls.size === 0) lifecycle.delete(this.waiting);
+        },
+      },
+    );
+    calls.add(waiting);
     lifecycle.add(this.waiting);
-    const before = waiting.get(topic) ?? Promise.resolve();
-    const { promise: turn, resolve: passOn } = deferred<void>();
-    waiting.set(topic, turn);
-    this.last = turn;
-    const prepare = async (): Promise<Message[]> => {
-      const messages = await this.encodeInTime(encoded);
-      if (!shared!.isConnected) await this.connectInTime(signal);
-      await before;
-      return messages;
+    const accept = (messages: Message[]): void => {
+      if (waiting.hasLeft) return;
+      waiting.grow(heldBytesOf((encoded = messages)));
+      // An earlier call may still be waiting for its validator.
+      void shared.connect();
     };
-    const ready = unlessAborted(unlessAborted(prepare(), this.lifetime.signal), signal);
-    const result = ready.then((messages) => call(producer, messages));
-    // A call that fails early must still wait for `before`, or later calls would overtake that one.
-    void Promise.allSettled([before, ready]).then(() => {
-      if (waiting.get(topic) === turn) waiting.delete(topic);
-      if (this.last === turn) lifecycle.delete(this.waiting);
-      passOn();
-    });
-    return result;
+    if (isPromise(encoded)) encoded.then(accept, (error: unknown) => waiting.fail(error));
+    else accept(encoded);
+    return waiting.outcome.promise;
   }
 
   private async flush(): Promise<void> {
@@ -128,15 +146,16 @@ export class TopicSender {
   }
 
   /** Each step of closing waits for at most one request timeout. */
-  private async finish(step: Promise<void> | undefined): Promise<void> {
+  private async finish(step: Promise<unknown>): Promise<void> {
     const { platform, requestTimeoutMs } = this.context;
-    if (step) await withTimeout(platform.clock, requestTimeoutMs, step, () => undefined);
+    await withTimeout(platform.clock, requestTimeoutMs, step, () => undefined);
   }
 
   private abortWaiting(): void {
-    this.lifetime.abort(
-      new KafkaJSNonRetriableError('The topic was closed before the records could be sent.'),
+    const error = new KafkaJSNonRetriableError(
+      'The topic was closed before the records could be sent.',
     );
+    for (const call of this.calls) call.fail(error);
   }
 
   private abortPending(): void {
@@ -151,35 +170,34 @@ export class TopicSender {
   }
 
   /** Later calls of every object for this topic wait for this one. */
-  private encodeInTime(encoded: MaybePromise<Message[]>): MaybePromise<Message[]> {
+  private encodeInTime(encoded: Promise<unknown>, startedMs: number): Promise<unknown> {
     const { encodeMsMax, clock } = this.shared!;
-    if (!isPromise(encoded) || encodeMsMax === Infinity) return encoded;
-    return withTimeout(clock, encodeMsMax, unlessAborted(encoded, this.lifetime.signal), () => {
+    if (encodeMsMax === Infinity) return encoded;
+    const leftMs = Math.max(startedMs + encodeMsMax - clock.monotonic(), 0);
+    return withTimeout(clock, leftMs, encoded, () => {
       throw new KafkaJSNonRetriableError(
         `The codec or schema of topic ${this.topic} did not finish within deliveryTimeoutMs (${encodeMsMax} ms); nothing was sent.`,
       );
     });
   }
 
-  private async connectInTime(signal: AbortSignal | undefined): Promise<void> {
+  /** A call shares the outcome of every attempt that has failed since `earlier`. */
+  private async connectInTime(
+    call: AnyCall,
+    startedMs: number,
+    earlier: SharedProducer['failure'],
+  ): Promise<void> {
     const shared = this.shared!;
     const { connectMsMax, clock } = shared;
-    const deadlineMs = clock.monotonic() + (connectMsMax ?? 0);
-    let failure: Error | undefined;
-    const timedOut = (): never => {
-      const cause = new KafkaJSConnectionError(`No broker was reachable for ${connectMsMax} ms.`);
-      throw failure ?? new KafkaJSNumberOfRetriesExceeded(cause, { retryCount: 0, retryTime: 0 });
-    };
-    for (;;) {
-      signal?.throwIfAborted();
-      this.lifetime.signal.throwIfAborted();
-      if (connectMsMax === undefined) return shared.connect();
-      try {
-        return await withTimeout(clock, deadlineMs - clock.monotonic(), shared.connect(), timedOut);
-      } catch (error) {
-        const hasTime = error !== failure && clock.monotonic() < deadlineMs;
-        if (!hasTime || !(error instanceof KafkaJSNumberOfRetriesExceeded)) throw error;
-        failure = error;
+    while (!shared.isConnected && !call.hasLeft) {
+      const error = shared.failure === earlier ? undefined : shared.failure!.error;
+      const leftMs = Math.ceil(startedMs + (connectMsMax ?? 0) - clock.monotonic());
+      if (error && (leftMs <= 0 || !(error instanceof KafkaJSNumberOfRetriesExceeded))) throw error;
+      if (connectMsMax === undefined) await shared.connect();
+      else if (leftMs > 0) await withTimeout(clock, leftMs, shared.connect(), () => undefined);
+      else {
+        const cause = new KafkaJSConnectionError(`No broker was reachable for ${connectMsMax} ms.`);
+        throw new KafkaJSNumberOfRetriesExceeded(cause, { retryCount: 0, retryTime: 0 });
       }
     }
   }

@@ -20,6 +20,7 @@ import {
   TOPIC_WORKER,
 } from '../options/topic.ts';
 import { optionalDuration } from '../parse-numbers.ts';
+import { snapshotOf } from '../producer/encode-message.ts';
 import { openTransactionOf } from '../producer/transaction/open-transaction.ts';
 import { createShareConsumer } from '../share/consumer.ts';
 import { readRecords } from '../topic-reader/record-async-iterator.ts';
@@ -49,7 +50,7 @@ import type {
   TopicWorker,
   TopicWorkerOptions,
 } from './types.ts';
-import { copyIfBytes, ValueFormat } from './value-format.ts';
+import { ValueFormat } from './value-format.ts';
 
 /** What the topic objects of one `Kafka` object share. */
 export interface TopicParts {
@@ -111,17 +112,16 @@ export class TypedTopic<Value, Input> implements Topic<Value, Input> {
     const { transaction, ...rest } = options;
     const send = (sender: Sender, messages: Message[]): Promise<RecordMetadata[]> =>
       sender.send({ ...rest, topic: this.name, messages });
-    const receipts = await (transaction
+    const sent = transaction
       ? openTransactionOf(transaction)
           .sendWhenReady(
             async () => this.encode(TOPIC_MESSAGE, given),
             (sender, messages) => send(this.tracer?.sender(sender) ?? sender, messages),
           )
           .catch(failedInTransaction)
-      : this.sender.submit(this.encode(TOPIC_MESSAGE, given), send, options.signal ?? undefined));
-    if (Array.isArray(given)) return receipts;
-    const { partition, baseOffset } = receipts[0]!;
-    return { partition, offset: baseOffset };
+      : this.sender.submit(this.encode(TOPIC_MESSAGE, given), send, options.signal ?? undefined);
+    // An `await` would keep the caller's messages in memory until they are acknowledged.
+    return Array.isArray(given) ? sent : sent.then(receiptOf);
   }
 
   async schedule(
@@ -201,7 +201,7 @@ export class TypedTopic<Value, Input> implements Topic<Value, Input> {
       for (const message of messages) {
         this.check(known, message);
         // The caller may change the message while it waits for the connection or the validator.
-        const copy = snapshotOf(message);
+        const copy: TopicMessage<unknown> = snapshotOf(message);
         const value = this.format.encode(message.value, message.key != null);
         encoded.push(andThen(value, (bytes) => ((copy.value = bytes), copy as Message)));
       }
@@ -240,17 +240,6 @@ function rejectHandler(call: string, extra: unknown, instead = call): void {
   );
 }
 
-function snapshotOf(message: TopicMessage<unknown>): TopicMessage<unknown> {
-  const { key, headers } = message;
-  const copy = { ...message };
-  if (key) copy.key = copyIfBytes(key);
-  // Headers of another type, such as a Map, are left for the producer to reject.
-  if (!headers || typeof headers !== 'object' || Symbol.iterator in headers) return copy;
-  copy.headers = Object.fromEntries(
-    Object.entries(headers).map(([name, value]) => [
-      name,
-      Array.isArray(value) ? value.map(copyIfBytes) : copyIfBytes(value),
-    ]),
-  );
-  return copy;
+function receiptOf([first]: RecordMetadata[]): Receipt {
+  return { partition: first!.partition, offset: first!.baseOffset };
 }

@@ -4,7 +4,7 @@ import type { ClientContext } from '../client-context.ts';
 import { isFinal, reasonOf } from '../consumer/handler-failure-policy.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 import { checkBoolean, TOPIC } from '../options/topic.ts';
-import { encodeText } from '../producer/encode-message.ts';
+import { copyIfBytes, encodeText } from '../producer/encode-message.ts';
 import { keyText } from '../topic-reader/key-text.ts';
 import type { Bytes, BytesLike } from '../types/bytes.ts';
 import type { KafkaMessage } from '../types/consumer.ts';
@@ -32,10 +32,6 @@ import type {
 import { type Validator, validatorOf } from './validator.ts';
 
 export type DecodedRecord<Value> = Omit<ConsumedRecord<Value>, 'signal'>;
-
-export function copyIfBytes<T>(value: T): T | Uint8Array {
-  return ArrayBuffer.isView(value) ? new Uint8Array(encodeText(value as Uint8Array & T)) : value;
-}
 
 export class ValueFormat<Value> {
   readonly topic: string;

@@ -111,7 +111,9 @@ export interface ProducerConfig {
    */
   batchBytes?: number;
   /**
-   * The limit for queued and in-flight bytes combined. Beyond it, `send` waits.
+   * The memory for queued and in-flight sends, including 0.5 to 3.5 kB for each call. Beyond it,
+   * `send` waits. Once the waiting sends take as much again, and the brokers are down or too slow
+   * for `bufferWaitMsMax`, new ones fail at once with `FlotillaBufferFull`.
    * @default 33554432
    */
   bufferBytesMax?: number;

@@ -3,7 +3,8 @@ import { bulkImport } from './bulk-import.ts';
 import type { MemoryCase } from './limited-cluster.ts';
 import { flotillaReaders, javaReaders, librdkafkaReaders } from './many-readers.ts';
 import { neighbors } from './neighbors/table.ts';
-import { pages } from './pages.ts';
+import { outageOf } from './outage.ts';
+import { arrivingPages, pages } from './pages.ts';
 import { connections, subscriptions, waitingJoins } from './request-counts.ts';
 import { requestSizes } from './request-sizes.ts';
 import { slowStreams } from './slow-streams.ts';
@@ -22,6 +23,9 @@ export const CASES: Readonly<Record<string, MemoryCase>> = {
   archive,
   partitions: manyPartitions,
   pages,
+  'arriving-pages': arrivingPages,
+  outage: outageOf([1, 2, 3]),
+  'lost-majority': outageOf([2, 3]),
   'request-sizes': requestSizes,
   connections,
   subscriptions,

@@ -76,7 +76,7 @@ export const arrivingPages: MemoryCase = {
         if (bytes.includes(`${user}/order`)) served.add(user);
       });
     }
-    const lines = streams.map((_, user) => JSON.stringify({ key: `${user}/order`, value: 1 }));
+    const lines = streams.map((_, user) => JSON.stringify({ key: `${user}/order`, value: 'paid' }));
     await post(TOPIC, lines.join('\n'));
     await cluster.until('every page has its record', async () => served.size === ARRIVALS);
     for (const stream of streams) stream.destroy();

@@ -22,7 +22,7 @@ function makeQueue(inFlight = () => 0): { queue: BatchQueue; add: (count: number
   const record = { key: null, value: new Uint8Array(KIB), timestampMs: 1 };
   const add = (count: number): void => {
     const delivery = new PendingSend(
-      { topic: 'a', bytes: 0, isTraced: false, startedMs: 0, partitions: [] },
+      { topic: 'a', bytes: 0, callBytes: 0, isTraced: false, startedMs: 0, partitions: [] },
       OWNER,
     );
     delivery.promise.catch(() => undefined);
