@@ -63,7 +63,7 @@ export const DURATIONS: readonly (readonly [file: string, seconds: number, stays
     ['e2e/cluster/kill-all', 26],
     ['e2e/cluster/kills', 61],
     ['e2e/cluster/local-brokers', 164],
-    ['e2e/cluster/long-lists', 500],
+    ['e2e/cluster/long-lists', 425],
     ['e2e/cluster/membership', 87],
     ['e2e/cluster/metrics', 20],
     ['e2e/cluster/outages', 43],

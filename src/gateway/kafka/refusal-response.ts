@@ -21,9 +21,10 @@ export function refusalResponse(fields: Fields, request: Struct, rejection: Reje
 type Builder<Value> = (asked: Struct, isFirst: boolean) => Value;
 
 function builderOf(fields: Fields, rejection: Rejection): Builder<Struct> {
-  const steps = Object.entries(fields).map(
-    ([name, { type }]) => [name, fieldBuilderOf(name, type, rejection)] as const,
-  );
+  // Tagged fields are optional, and each takes a writer of its own to encode.
+  const steps = Object.entries(fields)
+    .filter(([, { tag }]) => tag === undefined)
+    .map(([name, { type }]) => [name, fieldBuilderOf(name, type, rejection)] as const);
   return (asked, isFirst) => {
     const response: Record<string, unknown> = {};
     for (const [name, build] of steps) response[name] = build(asked, isFirst) ?? undefined;
