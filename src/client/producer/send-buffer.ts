@@ -50,6 +50,7 @@ export class SendBuffer {
   }
 
   reserve(waiter: Waiter): void {
+    if (this.tryReserve(waiter)) return waiter.answer!();
     this.waiters.offer(waiter);
     if (this.waiters.size === 1) this.admitWaiters();
   }
