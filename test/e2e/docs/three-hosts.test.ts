@@ -18,16 +18,16 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { builtCommand, ROOT } from '../../support/built-command.ts';
 import { freePorts } from '../../support/free-ports.ts';
 import { eventually } from '../../support/eventually.ts';
+import { checkStranger } from '../../support/strangers.ts';
 
 const PORTS = ['8443', '8444', '9093', '9090'];
 const root = mkdtempSync(join(tmpdir(), 'flotilla-three-hosts-'));
 const brokers: ChildProcess[] = [];
 let blocks: string[];
-let metricsPort: string;
+let ports: readonly number[];
 
 beforeAll(async () => {
-  const ports = await freePorts(PORTS.length);
-  metricsPort = String(ports[1]);
+  ports = await freePorts(PORTS.length);
   const command = await builtCommand();
   const npx = `#!/bin/sh\nshift\nexec '${process.execPath}' '${command}' "$@"\n`;
   writeFileSync(join(root, 'npx'), npx, { mode: 0o755 });
@@ -131,7 +131,7 @@ itOnLinux(
 
     // Scrape the metrics as Prometheus would, using the certificate files from the guide.
     const file = (name: string): Buffer => readFileSync(join(root, 'host-1/certificates', name));
-    const asked = { host: '127.0.0.2', port: metricsPort, path: '/metrics', ca: file('ca.pem') };
+    const asked = { host: '127.0.0.2', port: ports[1], path: '/metrics', ca: file('ca.pem') };
     const status = (certificate: object): Promise<number | undefined> =>
       new Promise((resolve, reject) => {
         const call = request({ ...asked, ...certificate }, (answer) =>
@@ -140,6 +140,17 @@ itOnLinux(
         call.on('error', reject).end();
       });
     expect(await status({ cert: file('prometheus.pem'), key: file('prometheus.key') })).toBe(200);
+
+    for (const host of ['127.0.0.1', '127.0.0.2', '127.0.0.3']) {
+      await checkStranger({
+        command: await builtCommand(),
+        host,
+        ca: file('ca.pem').toString(),
+        urls: [`https://${host}:${ports[0]}`],
+        kafkaPorts: [ports[2]!],
+        certificatePorts: [ports[1]!, ports[3]!],
+      });
+    }
 
     // Host 3 loses its disk. A new broker replaces it at the same address, and soon becomes ready.
     const lost = brokers[2]!;

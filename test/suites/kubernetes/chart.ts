@@ -11,6 +11,7 @@ import { pipeline } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { TestAuthority } from '../../support/certificates.ts';
 import { SECRET_KEY, startMinio } from '../../support/s3-servers.ts';
+import { checkStranger } from '../../support/strangers.ts';
 import { NAMESPACE, startControlPlane, type Api } from './control-plane.ts';
 import { Load } from './load.ts';
 import { NODE_IP, PodRunner, type RunningPod } from './pod-runner.ts';
@@ -177,6 +178,16 @@ class Release {
     assert.match(await this.runner.probe(this.pod(0), '/metrics'), /^401/);
     const login = `prometheus:${USERS.prometheus}`;
     assert.match(await this.runner.probe(this.pod(0), '/metrics', login), /^200 .*flotilla_/s);
+    for (const { host } of this.brokers()) {
+      await checkStranger({
+        command: 'dist/command/main.js',
+        host: host!,
+        ca: this.ca,
+        urls: [8080, 8081].map((port) => `https://${host}:${port}`),
+        kafkaPorts: [9092, 9094],
+        certificatePorts: [8082, 9090],
+      });
+    }
     this.startLoad();
   }
 

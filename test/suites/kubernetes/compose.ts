@@ -2,9 +2,11 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { WebSocket } from 'ws';
+import { TestAuthority } from '../../support/certificates.ts';
+import { checkStranger } from '../../support/strangers.ts';
 import { ROOT } from '../../tidy/sources.ts';
 import { IMAGE } from './image.ts';
 import { eventually, run, step } from './programs.ts';
@@ -80,5 +82,46 @@ export async function testCompose({ work, cgroup }: Sandbox): Promise<void> {
     await run('podman', 'run', ...flags, IMAGE);
     await eventually(() => run('podman', 'exec', 'single', 'flotilla', 'topic', 'list'));
     await run('podman', 'rm', '--force', '--volumes', 'single');
+  });
+  await step('a container with TLS and passwords', () => testSecured(work, cgroup));
+}
+
+async function testSecured(work: string, cgroup: string): Promise<void> {
+  using authority = new TestAuthority();
+  const ca = authority.ca.certificate;
+  const { certificate, key } = authority.issue('broker', { hosts: ['localhost'] });
+  const directory = join(work, 'secured');
+  mkdirSync(directory);
+  const settings = `http.listeners: SASL_SSL://0.0.0.0:8443,LOCAL://127.0.0.1:8080
+listeners: SASL_SSL://0.0.0.0:9093
+advertised.host: localhost
+ssl.certificate.location: /secured/certificate
+ssl.key.location: /secured/key
+super.users: User:admin`;
+  const files = { ca, certificate, key, password: 'pencil', 'broker.yaml': settings };
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(directory, name), text);
+  await run(
+    'podman',
+    ...['run', '--detach', '--name', 'secured', '--cgroup-parent', cgroup],
+    ...['--publish', '127.0.0.1:8443:8443', '--publish', '127.0.0.1:9093:9093'],
+    ...['--volume', `${directory}:/secured:ro`, IMAGE],
+    ...['broker', 'start', '--config', '/secured/broker.yaml'],
+  );
+  await eventually(() => run('podman', 'healthcheck', 'run', 'secured'));
+  const script = `flotilla user add admin < /secured/password
+export FLOTILLA_CA=/secured/ca FLOTILLA_BROKERS=wss://localhost:8443
+flotilla topic create orders --replication-factor 1 --user admin --password-file /secured/password`;
+  await run('podman', 'exec', 'secured', 'sh', '-ec', script);
+  await assert.rejects(
+    run('podman', 'exec', 'secured', 'flotilla', 'consume', 'orders', '-e'),
+    /User:ANONYMOUS may not/,
+  );
+  await checkStranger({
+    command: 'dist/command/main.js',
+    host: 'localhost',
+    ca,
+    urls: ['https://localhost:8443'],
+    kafkaPorts: [9093],
+    certificatePorts: [],
   });
 }

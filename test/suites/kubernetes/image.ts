@@ -1,6 +1,6 @@
 /**
  * Builds config/docker/Dockerfile without an image registry. The base image is a substitute for the
- * official one, made from Debian and conda-forge's Node.js. All of it is cached between runs.
+ * official one, made from Debian and the running Node.js. All of it is cached between runs.
  */
 import { createHash } from 'node:crypto';
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

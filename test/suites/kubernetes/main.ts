@@ -46,7 +46,7 @@ const { values: options } = parseArgs({
   },
 });
 const cache = resolve(options.cache);
-const steps = options.steps?.split(',') ?? STEP_NAMES;
+const steps = options.steps?.split(',').filter(Boolean) ?? STEP_NAMES;
 const parts = Object.entries(PARTS)
   .filter(([name]) => (options.only ?? name) === name)
   .map(([name, { needs, test }]) => {
