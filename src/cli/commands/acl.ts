@@ -92,15 +92,14 @@ function registerAdd(command: Command): void {
     const options = given[4];
     const acl = ruleOf(given.slice(0, 4) as AclArguments, options);
     checkTopicName(acl);
+    checkDenyRule(acl);
     await changeCluster(options, (broker) => broker.ask(createAcls, [acl]));
     await printResult(options, [acl], `Added: ${showAcl(acl)}\n`);
     if (hasLiteralStar(acl)) {
       printNotice(`Warning: The * in this name matches only a *; ${wildcardAdvice(acl)}`);
     }
-    if (acl.principal.includes(WILDCARD) && acl.principal !== showUser(WILDCARD)) {
-      printNotice(
-        "Warning: The * in this user matches only a *; name one user, or all with 'User:*'.",
-      );
+    if (hasStarInUser(acl)) {
+      printNotice(`Warning: The * in this user matches only a *; ${USER_ADVICE}`);
     }
     const { isUnknown, access } = await readFromCluster(options, async (broker) => ({
       isUnknown: await isUnknownTopic(broker, acl),
@@ -126,6 +125,21 @@ function checkTopicName(acl: Acl): void {
     `The rule was not added, because it can never match: the topic name ${shellWord(name)} ${fault}.`,
     hasLiteralStar(acl) ? wildcardAdvice(acl) : 'name one topic, or a prefix with --prefix.',
   );
+}
+
+/** A deny rule that matches nothing would leave open what the operator believes to be closed. */
+function checkDenyRule(acl: Acl): void {
+  if (acl.permission !== 'deny') return;
+  const message = 'The rule was not added, because its * would match only a *.';
+  if (hasLiteralStar(acl)) throw new CliError(message, wildcardAdvice(acl));
+  // The subject of a wildcard certificate, such as CN=*.example.org, does contain a *.
+  if (hasStarInUser(acl) && !acl.principal.includes('=*.')) throw new CliError(message, USER_ADVICE);
+}
+
+const USER_ADVICE = "name one user, or all with 'User:*'.";
+
+function hasStarInUser({ principal }: Acl): boolean {
+  return principal.includes(WILDCARD) && principal !== showUser(WILDCARD);
 }
 
 function hasLiteralStar({ name, pattern }: Acl): boolean {

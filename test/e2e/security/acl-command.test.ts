@@ -62,6 +62,13 @@ describe('flotilla acl', () => {
     );
   });
 
+  it('rejects a deny rule whose * is no wildcard', async () => {
+    for (const rule of ['ann read group b-*', 'temp-* read topic orders'])
+      expect(await acl(`add ${rule} --deny`)).toMatch(/^Error: The rule was not added/);
+    expect(await acl('add CN=*.example.org read topic orders --deny')).toMatch(/^Added/);
+    await acl('remove CN=*.example.org read topic orders --deny');
+  });
+
   it('rejects a topic name that can never match, and warns of a * in other names', async () => {
     for (const flags of ['--deny', '--deny --prefix']) {
       expect(await acl(`add ann read topic b.* ${flags}`)).toMatch(
