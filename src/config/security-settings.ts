@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import { SASL_MECHANISMS } from '../model/sasl-mechanism.ts';
 import type { Setting } from './setting-definition.ts';
-import { superUsersOf } from './super-users.ts';
+import { isOneUser, superUsersOf } from './super-users.ts';
 
 const text = z.string().min(1);
 
@@ -89,7 +89,7 @@ export const SECURITY_SETTINGS = {
   'super.users': {
     schema: z
       .union([z.string(), z.array(z.string())])
-      .refine((value) => superUsersOf(value).every((user) => /^User:./.test(user)))
+      .refine((value) => superUsersOf(value).every(isOneUser))
       .describe('a list such as User:alice;User:bob'),
     default: [],
     doc: 'Users who bypass all ACLs, written as `User:alice;User:bob` or as a YAML list. You need one to create the first ACLs.',

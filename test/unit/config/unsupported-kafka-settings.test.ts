@@ -3,8 +3,6 @@
 // Method: the tests parse short config files.
 import { expect, it } from 'vitest';
 import { environmentLayer, parseBrokerConfig } from '../../../src/config/broker-config.ts';
-import { warnOfJoinedSuperUsers } from '../../../src/config/super-users.ts';
-import { SILENT_LOGGER } from '../../../src/platform/logger.ts';
 import { isKafkaOnly, REPLACEMENTS } from '../../../src/config/unsupported-kafka-settings.ts';
 import { SETTING_NAMES } from '../../../src/config/settings.ts';
 
@@ -76,18 +74,11 @@ it('a config file is parsed correctly if its lines end with CR instead of LF', (
   expect([config.httpPort, config.origins['http.port']]).toEqual([8081, 'f:2']);
 });
 
-it.each([
-  ['User:a,User:b', 1],
-  ['User:a, User:b;User:c', 1],
-  ['User:CN=a,O=b;User:c', 0],
-])(
-  'a warning is logged if super.users separates users with commas instead of semicolons (value: %s, warnings: %d)',
-  (users, count) => {
-    const warnings: unknown[] = [];
-    warnOfJoinedSuperUsers(users, { ...SILENT_LOGGER, warn: (event) => warnings.push(event) });
-    expect(warnings).toHaveLength(count);
-  },
-);
+it('super.users rejects users that are separated by commas, but not a comma within a name', () => {
+  for (const users of ['User:a,User:b', 'User:a, User:b;User:c'])
+    expect(parse(`super.users: ${users}`)).toThrow('User:alice;User:bob');
+  expect(parse('super.users: User:CN=a,O=b;User:c')).not.toThrow();
+});
 
 it('the error lists at most 50 unknown setting names, and says if there are more', () => {
   const file = (count: number) =>

@@ -3,7 +3,6 @@ import { isLoopback } from '../../../config/classify-listener-addresses.ts';
 import { idleProtection } from '../../../config/ineffective-settings.ts';
 import { listenersOf } from '../../../config/listeners.ts';
 import { memoryShortageOf } from '../../../config/memory-shortage.ts';
-import { warnOfJoinedSuperUsers } from '../../../config/super-users.ts';
 import { requiresAuthentication } from '../../../config/validate-tls-settings.ts';
 import type { BrokerConfig } from '../../../config/resolved-config.ts';
 import type { Logger } from '../../../platform/logger.ts';
@@ -39,7 +38,6 @@ export function warnOfRisks(config: BrokerConfig, logger: Logger): void {
   if (silent.length > 0) {
     logger.warn('certificates-not-required', { listeners: silent, ...SILENT_CLIENTS });
   }
-  warnOfJoinedSuperUsers(config.superUsers, logger);
   if (config.threads > 1) logger.warn('threads-ignored', ignoredThreads(config.threads));
 }
 
