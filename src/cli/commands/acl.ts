@@ -133,7 +133,8 @@ function checkDenyRule(acl: Acl): void {
   const message = 'The rule was not added, because its * would match only a *.';
   if (hasLiteralStar(acl)) throw new CliError(message, wildcardAdvice(acl));
   // The subject of a wildcard certificate, such as CN=*.example.org, does contain a *.
-  if (hasStarInUser(acl) && !acl.principal.includes('=*.')) throw new CliError(message, USER_ADVICE);
+  if (hasStarInUser(acl) && !acl.principal.includes('=*.'))
+    throw new CliError(message, USER_ADVICE);
 }
 
 const USER_ADVICE = "name one user, or all with 'User:*'.";

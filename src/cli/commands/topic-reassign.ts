@@ -21,7 +21,6 @@ import {
 } from '../reassignments/start-reassignments.ts';
 import { planReplicationFactor } from '../reassignments/plan-reassignments.ts';
 import { changeCluster, printJson, printResult, readFromCluster } from '../output-options.ts';
-import { printNotice } from '../output/stdout.ts';
 import { findTopic } from '../find-topic.ts';
 import { addYesOption, confirm, type ConfirmOptions } from '../confirm.ts';
 
@@ -39,7 +38,9 @@ function registerReassign(topic: Command): void {
   type Options = MoveOptions &
     ConfirmOptions & { readonly to?: readonly Wanted[]; readonly cancel?: boolean };
   addMoveOptions(
-    addYesOption(topic.command('reassign'))
+    topic
+      .command('reassign')
+      .option('-y, --yes', 'allow fewer replicas than before, without a confirmation')
       .description('move replicas of a topic to other brokers')
       .argument('<name>')
       .option(
@@ -59,24 +60,25 @@ function registerReassign(topic: Command): void {
       const from = placementOf(placements, name, partition).replicas;
       return { topic: name, partition, from, to: replicas };
     });
-    warnOfFewerReplicas(name, moves);
+    const isAsked = process.stdin.isTTY && options.dryRun !== true;
+    if (options.yes !== true && !isAsked) refuseFewerReplicas(name, moves);
     await confirmFewerReplicas(name, moves, options);
     await startMoves(moves, 'reassigned by hand', options);
     await printJson(options, { moves });
   });
 }
 
-/** `--to 2:1` is easily meant as "let broker 1 lead". It is not rejected, because scripts use it. */
-function warnOfFewerReplicas(name: string, moves: readonly PlannedMove[]): void {
-  const flags = moves
-    .filter(({ from, to }) => to.length < from.length)
-    .map(({ partition, from, to }) => {
-      const replicas = [...new Set([...to, ...from])].slice(0, from.length);
-      return `--to ${partition}:${replicas.join(',')}`;
-    });
-  if (flags.length === 0) return;
-  printNotice(
-    `Warning: --to lists all replicas, so ${countOf(flags.length, 'partition')} will have fewer than before. To keep their number: npx flotilla topic reassign ${shellOperand(name)} ${flags.join(' ')}`,
+/** `--to 2:1` is easily meant as "let broker 1 lead", and nobody confirms what a script does. */
+function refuseFewerReplicas(name: string, moves: readonly PlannedMove[]): void {
+  const shrinking = moves.filter(({ from, to }) => to.length < from.length);
+  if (shrinking.length === 0) return;
+  const flags = moves.map(({ partition, from, to }) => {
+    const replicas = [...new Set([...to, ...from])].slice(0, Math.max(from.length, to.length));
+    return `--to ${partition}:${replicas.join(',')}`;
+  });
+  throw new CliError(
+    `--to lists all replicas, so ${countOf(shrinking.length, 'partition')} would have fewer than before.`,
+    `add --yes, or keep their number with: npx flotilla topic reassign ${shellOperand(name)} ${flags.join(' ')}`,
   );
 }
 

@@ -11,7 +11,7 @@ test('a CLI command that waits for a partition move exits with code 10 and print
     return flotilla(args.split(' '), { env });
   };
   expect((await run('topic create few --partitions 1 --replication-factor 1')).code).toBe(0);
-  expect((await run('topic reassign few --to 0:1 --watch')).code).toBe(0);
+  expect((await run('topic reassign few --to 0:1 --watch --yes')).code).toBe(0);
   await cluster.kill9(3);
 
   const stuck = await run('topic reassign few --to 0:1,3 --watch --patience 1');

@@ -143,7 +143,9 @@ it('the paragraph for passwords only leaves no port open after the first user', 
   expect(await outputOf(add)).toBe('Added the user admin.\nexit code 0');
   expect(await outputOf(add)).toContain('User:ANONYMOUS may not');
   const login = `--broker wss://localhost:${ports[0]} --user admin --password-file admin.txt`;
-  expect(await outputOf(`FLOTILLA_CA=certificates/ca.pem npx flotilla topic create orders ${login}`)).toMatch(/exit code 0$/);
+  expect(
+    await outputOf(`FLOTILLA_CA=certificates/ca.pem npx flotilla topic create orders ${login}`),
+  ).toMatch(/exit code 0$/);
   await checkStranger({
     ...secured(),
     urls: [...secured().urls, `http://127.0.0.1:${ports[4]}`],
