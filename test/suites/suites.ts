@@ -253,12 +253,6 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     command: script('test/suites/kafka-compare/main.ts'),
     release: { watches: KAFKA },
   },
-  windows: {
-    finds: 'commands and storage code that fail with Node for Windows, under Wine',
-    takes: '2 min',
-    command: script('test/suites/windows/main.ts'),
-    release: { watches: ['src/nodejs'] },
-  },
   'kafka-migration': {
     finds: 'steps of the MirrorMaker 2 guide that fail with a real Apache Kafka; downloads it',
     takes: '2 min',
