@@ -8,6 +8,6 @@ export function millisecondsOf(duration: Duration): number {
   const ms = durationMsOf(duration);
   if (ms !== undefined) return ms;
   throw new TestingError(
-    `"${duration}" is not a duration; give milliseconds, or a number and a unit such as "250ms", "90s", "15m", "12h" or "7d".`,
+    `"${String(duration)}" is not a duration; give milliseconds, or a number and a unit such as "250ms", "90s", "15m", "12h" or "7d".`,
   );
 }

@@ -95,7 +95,7 @@ async function runOnce(
     const isDone = await simulation.tryRun(work(), millisecondsOf(virtualTimeMax));
     if (isDone) return;
     throw new TestingError(
-      `The test had not finished after ${virtualTimeMax} of virtual time; wait with cluster.sleep() or cluster.until(), not with timers of Node, or raise virtualTimeMax.`,
+      `The test had not finished after ${String(virtualTimeMax)} of virtual time; wait with cluster.sleep() or cluster.until(), not with timers of Node, or raise virtualTimeMax.`,
     );
   } finally {
     cluster.end();

@@ -66,7 +66,9 @@ export class SimulatedCluster extends ClusterControls {
     const clock = this.simulation.clock('test');
     const ask = async (): Promise<true | undefined> => ((await isTrue()) ? true : undefined);
     if ((await until(clock, millisecondsOf(withinMax), ask)) === true) return;
-    throw new TestingError(`The condition was not met within ${withinMax} of virtual time.`);
+    throw new TestingError(
+      `The condition was not met within ${String(withinMax)} of virtual time.`,
+    );
   }
 
   /** Delays each frame between the clients and the brokers by this much, in each direction. */

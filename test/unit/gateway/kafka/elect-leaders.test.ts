@@ -21,7 +21,9 @@ it('ElectLeaders transfers leadership to the preferred replica and responds once
   const broker = localBroker(
     {},
     {
-      describeTopics: () => Promise.resolve([{ name: 'orders', partitions }]),
+      describeTopics: async (_, { only } = {}) => [
+        { name: 'orders', partitions: only?.map((at) => partitions[at]!) ?? partitions },
+      ],
       transferLeadership: (_, to) => {
         expect(to).toBe(first);
         return new Promise((resolve, reject) => void transfers.push({ resolve, reject }));
