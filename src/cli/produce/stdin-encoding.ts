@@ -5,6 +5,10 @@ import { CliError } from '../cli-error.ts';
 /** A name that TextDecoder accepts, or "bytes" to leave the input unchanged. */
 export type Encoding = string;
 
+/** What decodes without an error, but is no text: the zeros of UTF-16, or another encoding's mark. */
+// oxlint-disable-next-line no-control-regex -- the zero is what it looks for
+const MISREAD = /[\0\uFFFE]|^ï»¿/;
+
 export function parseEncoding(text: string): Encoding {
   if (text === 'bytes') return text;
   try {
@@ -26,8 +30,7 @@ export async function* toUtf8(
   const decode = (chunk: Uint8Array): Uint8Array => {
     try {
       const text = decoder.decode(chunk, { stream: true });
-      // UTF-16 without a mark is valid UTF-8, with a zero in every other byte.
-      if (!text.includes('\0')) return Buffer.from(text);
+      if (!MISREAD.test(text)) return Buffer.from(text);
     } catch {
       // Reported below.
     }
@@ -42,7 +45,8 @@ export async function* toUtf8(
 }
 
 function notDecoded(encoding: Encoding, lines: number): CliError {
-  const advice = 'with --encoding, such as utf-16le or windows-1252, or bytes for binary data.';
+  const advice =
+    'with --encoding: windows-1252 for a CSV file from Excel, utf-16le for the output of Windows PowerShell, or bytes for binary data.';
   return lines === 0
     ? new CliError(
         `The input is not ${encoding} text. Nothing was sent.`,

@@ -37,6 +37,13 @@ it.each([
   });
 });
 
+it.each([
+  ['utf-16le', utf16le(MARK + TEXT).swap16()],
+  ['windows-1252', Buffer.from(MARK + TEXT)],
+])('%s is refused if the byte order mark is that of another encoding', async (name, input) => {
+  await expect(read(input, name)).rejects.toThrow(`not ${name} text`);
+});
+
 it('the error says where to go on', async () => {
   await expect(read(Uint8Array.of(0xff), 'utf-8', 1, 7)).rejects.toMatchObject({
     next: expect.stringContaining('tail -n +8'),
