@@ -124,6 +124,12 @@ export function restorableTopicOf(image: Entries, name: string): RestorableTopic
   return { topicId: topicId!, deletedMs: upload.deletedMs, partitionCount };
 }
 
+/** When an undo last deleted a topic that had taken this name, in order to restore the earlier one. */
+export function replacedMsOf(image: Entries, { topicId }: RestorableTopic): number | undefined {
+  const successor = deletedTopicOf(image, topicId)?.successors?.at(-1);
+  return successor === undefined ? undefined : deletedTopicOf(image, successor)?.upload?.deletedMs;
+}
+
 /** The `=` keeps an ID that starts with a dash from being taken for an option. */
 export function undoCommandOf(topicId: string): string {
   return `npx flotilla restore --topic=${topicId}`;

@@ -56,6 +56,7 @@ export async function withFreeName(
     !archived.configs.has(STREAMS_CONFIG) &&
     holder.differences.length === 0 &&
     !holder.hasDroppedRecords;
+  let isReplaced = false;
   if (!holder.isProtected && (holder.isEmpty || mayAppend)) {
     const asked = { topic: name, topicId, ...(mayAppend && { appendsTo: archived.topicId }) };
     if (isDryRun) {
@@ -69,13 +70,16 @@ export async function withFreeName(
       );
     }
     if (await unlessRefused(job.use((broker) => broker.ask(deleteForUndo, asked)))) {
+      isReplaced = true;
       onReplaced(name);
       warnOfReplacement(job, name, holder);
     }
   }
   // Only now does the cluster list the replaced topic as a successor.
   const current = await planRestore({ ...job, warn: () => undefined }, request);
-  return (await isUsable(job, current, request)) ? current : asCopy(job, current, request, holder);
+  if (await isUsable(job, current, request)) return current;
+  // A client has created the topic once more. The caller's check finds that, and starts over.
+  return isReplaced ? current : asCopy(job, current, request, holder);
 }
 
 export function isNameTaken(error: unknown): boolean {

@@ -3,7 +3,11 @@
  * applied locally if this broker leads the metadata partition, and is otherwise forwarded to the
  * leader.
  */
-import { deletedTopicError, restorableTopicOf } from '../../metadata/deleted-topics.ts';
+import {
+  deletedTopicError,
+  replacedMsOf,
+  restorableTopicOf,
+} from '../../metadata/deleted-topics.ts';
 import type { Clock } from '../../platform/clock.ts';
 import { uuidToText } from '../../base/kafka-uuid-base64url.ts';
 import { BrokerError } from '../../model/errors.ts';
@@ -38,6 +42,9 @@ import {
   type MetadataPartition,
   type RequestPlan,
 } from './metadata-partition.ts';
+
+/** An undo needs the name between its deletion of one topic and its creation of the other. */
+const UNDO_HOLDS_NAME_MS = 30_000;
 
 export interface ControllerClientOptions {
   readonly self: NodeId;
@@ -130,11 +137,14 @@ export class ControllerClient {
 
   /** A deleted topic gets its partition count again, so that its undo can merge the two. */
   private automatic(request: CreateTopicRequest): CreateTopicRequest {
-    const { metadata, missingTopics } = this.modules;
+    const { clock, metadata, missingTopics } = this.modules;
     const [{ name }, { image }] = [request, metadata];
     if (this.options.autoCreatesTopics) {
-      const deleted = restorableTopicOf(image, name);
-      return deleted ? { ...request, partitionCount: deleted.partitionCount } : request;
+      const deleted = image.topic(name) ? undefined : restorableTopicOf(image, name);
+      if (deleted === undefined) return request;
+      if (clock.now() - (replacedMsOf(image, deleted) ?? -Infinity) < UNDO_HOLDS_NAME_MS)
+        throw new BrokerError('LEADER_NOT_AVAILABLE', `The topic ${name} is being restored.`);
+      return { ...request, partitionCount: deleted.partitionCount };
     }
     const deletion = image.topic(name) ? undefined : deletedTopicError(image, name);
     missingTopics.requested(name, undefined, deletion?.message);

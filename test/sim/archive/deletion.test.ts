@@ -400,6 +400,21 @@ test('a client creates a deleted topic with its partitions, so that the undo mer
     expect(await world.read('orders')).toHaveLength(7);
   }));
 
+test('the undo keeps the name although clients create it between any two requests', () =>
+  withJobs(async (world, topic) => {
+    const create = () =>
+      world.broker.createTopic({ name: 'jobs', isAutomatic: true }).catch((error: BrokerError) => {
+        expect(['TOPIC_ALREADY_EXISTS', 'LEADER_NOT_AVAILABLE']).toContain(error.errorName);
+      });
+    await world.broker.deleteTopic('jobs');
+    await create();
+    await world.fill('jobs', 2);
+    const job = await world.restoreJob();
+    const use: typeof job.use = (call) => create().then(() => job.use(call));
+    expect(await restore({ ...job, use }, { topic })).not.toHaveProperty('as');
+    expect(await world.read('jobs')).toHaveLength(22);
+  }));
+
 /** Each makes the undo fail. `refuses` is the broker's method or request that the user may not use. */
 const OBSTACLES: Record<string, { configs?: Record<string, string>; refuses?: string[] }> = {
   'a mistyped config': { configs: { 'retention.ms': 'forever' } },
