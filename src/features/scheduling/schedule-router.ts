@@ -49,6 +49,13 @@ export interface ScheduleRouterModules {
   readonly send: (store: Topic, call: SchedulerCall) => Promise<SchedulerResponse>;
 }
 
+interface Reservation {
+  readonly version: number;
+  /** The records with these ids in partitions that must give them up. */
+  readonly found: readonly { id: string; bytes: number; partition: number }[];
+  readonly isStoredById: boolean;
+}
+
 /** How long a request with ids starts new attempts, which is enough for an election. */
 const ATTEMPTS_MS_MAX = 8000;
 const PAUSE_MS_MAX = 250;
@@ -56,6 +63,8 @@ const PAUSE_MS_MAX = 250;
 export class ScheduleRouter implements Scheduling {
   private readonly modules: ScheduleRouterModules;
   private readonly order = new RequestOrder();
+  /** By group of requests (request-order.ts). */
+  private readonly reservations = new WeakMap<object, Promise<Reservation>>();
   /** The highest version that this broker has used or met. */
   private version = 0;
 
@@ -88,8 +97,13 @@ export class ScheduleRouter implements Scheduling {
     const messages = request.messages
       .filter((message) => latest.get(message.id) === message)
       .map((message) => (message.hasNewId ? { ...message, hasNewId: isNew(message) } : message));
-    await this.order.run(topicId, { ids: [...latest.keys()], keys: keysOf(request) }, (turn) =>
-      this.scheduleByKey(store, topicId, { ...request, messages }, turn),
+    const requestId = request.requestId || this.modules.random.bytes(8).join('.');
+    const unique = { ...request, requestId, messages };
+    await this.order.run(
+      topicId,
+      { ids: [...latest.keys()], keys: keysOf(request), placement: placementOf(unique) },
+      (turn) => this.scheduleByKey(store, topicId, unique, turn),
+      (turn, group) => this.scheduleInGroup(store, topicId, unique, turn, group),
     );
   }
 
@@ -116,33 +130,73 @@ export class ScheduleRouter implements Scheduling {
   private async scheduleByKey(
     store: Topic,
     topicId: string,
-    given: ScheduleRequest,
+    request: ScheduleRequest,
     turn: Turn,
   ): Promise<void> {
     const { clock, random } = this.modules;
-    const request = { ...given, requestId: given.requestId || random.bytes(8).join('.') };
     const deadlineMs = clock.monotonic() + ATTEMPTS_MS_MAX;
     for (let pauseMsMax = 1; ; pauseMsMax = Math.min(4 * pauseMsMax, PAUSE_MS_MAX)) {
       try {
-        return await this.attempt(store, topicId, request, turn);
+        const reservation = await this.reserve(store, topicId, request);
+        return await this.replace(store, topicId, request, turn, reservation);
       } catch (error) {
-        const isRetriable = error instanceof BrokerError && error.retriable;
-        if (!isRetriable || clock.monotonic() >= deadlineMs) throw error;
+        if (!isRetriable(error) || clock.monotonic() >= deadlineMs) throw error;
       }
       await sleep(clock, random.integer(0, pauseMsMax));
     }
   }
 
   /**
-   * Reserves the ids in all partitions, stores the records, and only then removes the older ones
-   * from other partitions. A request that is rejected or interrupted therefore loses no record.
+   * Makes one attempt with the reservation of the group's first request. Each request still stores
+   * its own records, because their tokens identify its retries. Resolves with false if it needs
+   * another attempt.
    */
-  private async attempt(
+  private async scheduleInGroup(
     store: Topic,
     topicId: string,
     request: ScheduleRequest,
     turn: Turn,
-  ): Promise<void> {
+    group: object,
+  ): Promise<boolean> {
+    const { topic, requestId, messages } = request;
+    const shared = this.reservations.get(group);
+    const reserving = shared ?? this.reserve(store, topicId, request);
+    this.reservations.set(group, reserving);
+    try {
+      let reservation = await reserving;
+      if (shared !== undefined) {
+        // Reserving no ids only asks whether this request was stored by id.
+        const call = {
+          kind: 'reserve',
+          topicId,
+          version: reservation.version,
+          ownIds: [],
+        } as const;
+        const responses = await allSettled(
+          divide(messages, ({ id }) => schedulerOfId(id)).map(([partition]) =>
+            this.sendVersioned(store, {
+              ...call,
+              partition,
+              request: { topic, requestId, ids: [] },
+            }),
+          ),
+        );
+        reservation = { ...reservation, isStoredById: responses.some((one) => one.isStoredById) };
+      }
+      await this.replace(store, topicId, request, turn, reservation);
+      return true;
+    } catch (error) {
+      if (isRetriable(error)) return false;
+      throw error;
+    }
+  }
+
+  /** Reserves the ids in all partitions, with a new version. */
+  private async reserve(
+    store: Topic,
+    topicId: string,
+    request: ScheduleRequest,
+  ): Promise<Reservation> {
     const { topic, requestId, allowedKeys } = request;
     const version = (this.version = versionAfter(this.version, this.modules.clock));
     const parts = divide(request.messages, ({ id, key }) => schedulerOf(id, key));
@@ -161,13 +215,27 @@ export class ScheduleRouter implements Scheduling {
         });
       }),
     );
-    await turn.begun;
-    // Only the partitions of the first attempt can recognize a retry.
-    if (reserved.some(({ isStoredById }) => isStoredById))
-      return this.scheduleById(store, topicId, request, turn);
     const found = reserved.flatMap((response, partition) =>
       (response.found ?? []).map((one) => ({ ...one, partition })),
     );
+    return { version, found, isStoredById: reserved.some(({ isStoredById }) => isStoredById) };
+  }
+
+  /**
+   * Stores the records, and only then removes the older ones from other partitions. A request that
+   * is rejected or interrupted therefore loses no record.
+   */
+  private async replace(
+    store: Topic,
+    topicId: string,
+    request: ScheduleRequest,
+    turn: Turn,
+    { version, found, isStoredById }: Reservation,
+  ): Promise<void> {
+    await turn.begun;
+    // Only the partitions of the first attempt can recognize a retry.
+    if (isStoredById) return this.scheduleById(store, topicId, request, turn);
+    const parts = divide(request.messages, ({ id, key }) => schedulerOf(id, key));
     const stored = parts.map(async ([partition, messages]) => {
       const positions = new Map(found.length > 0 ? messages.map(({ id }, at) => [id, at]) : []);
       const old = found.filter(({ id }) => positions.has(id));
@@ -176,7 +244,7 @@ export class ScheduleRouter implements Scheduling {
         partition,
         topicId,
         // The suffix tells these batches from those of an attempt that was stored by id.
-        request: { ...request, requestId: `${requestId}/k`, messages },
+        request: { ...request, requestId: `${request.requestId}/k`, messages },
         version,
         replaced: { records: old.length, bytes: old.reduce((sum, { bytes }) => sum + bytes, 0) },
       });
@@ -283,6 +351,19 @@ export class ScheduleRouter implements Scheduling {
 
 function keysOf({ messages }: ScheduleRequest): Uint8Array[] {
   return messages.map(({ key }) => key).filter((key) => key !== null);
+}
+
+/**
+ * Undefined if the request must run alone. With `allowedKeys`, a scheduler reads the record that it
+ * replaces, and concurrent writes would keep invalidating that read.
+ */
+function placementOf({ messages, allowedKeys }: ScheduleRequest): string | undefined {
+  if (allowedKeys !== undefined || messages.some(({ hasNewId }) => hasNewId)) return undefined;
+  return JSON.stringify(messages.map(({ id, key }) => [id, schedulerOf(id, key)]));
+}
+
+function isRetriable(error: unknown): boolean {
+  return error instanceof BrokerError && error.retriable;
 }
 
 type Parts<Item> = [partition: number, items: Item[]][];

@@ -244,6 +244,109 @@ describe('an ID whose key changes', () => {
     }));
 });
 
+describe('concurrent calls that replace one ID', () => {
+  const replace = (broker: BrokerApi, value: string, key: string | null = 'k') =>
+    schedule(
+      broker,
+      10_000,
+      [{ ...keyed('a', 'k', value), key: key === null ? null : bytesOf(key) }],
+      {
+        requestId: value,
+      },
+    );
+  const replaceAll = (broker: BrokerApi, values: readonly string[], key?: string | null) =>
+    Promise.all(values.map((value) => errorOf(replace(broker, value, key))));
+
+  test.each(['k', null])('share their round trips, and the last one wins (key %s)', (key) =>
+    withMails({ brokers: 3 }, async ({ broker, sleep, now }) => {
+      await replace(broker, 'old', 'other');
+      beforeCalls(() => sleep(20));
+      const startMs = now();
+      expect(new Set(await replaceAll(broker, idsOf(100), key))).toEqual(new Set(['no error']));
+      expect(now() - startMs).toBeLessThan(1000);
+      await sleep(12_000);
+      expect(await valuesIn(broker)).toEqual(['id99']);
+    }),
+  );
+
+  test('are not applied again by a retry, also at a new leader', () =>
+    withMails({}, async ({ broker, cluster, sleep }) => {
+      await replaceAll(broker, IDS);
+      cluster.kill(1);
+      await cluster.startBroker(1);
+      await sleep(5000);
+      await replaceAll(cluster.broker(1), IDS.slice(0, -1));
+      await sleep(12_000);
+      expect(await valuesIn(cluster.broker(1))).toEqual(['id11']);
+    }));
+
+  test('are not applied again by a retry after the upgrade is finalized', () =>
+    withMails({ metadataLevel: 12 }, async ({ broker, sleep }) => {
+      await replaceAll(broker, IDS.slice(3));
+      await sleep(12_000);
+      await broker.ask(finalizeUpgrade, { isAutomatic: false });
+      await replaceAll(broker, IDS);
+      await sleep(12_000);
+      expect(await valuesIn(broker)).toEqual(['id11', 'id2']);
+    }));
+
+  test.each([
+    ['id5', 'POLICY_VIOLATION', 'POLICY_VIOLATION', 'id11'],
+    ['id11', 'POLICY_VIOLATION', 'POLICY_VIOLATION', 'id10'],
+    ['id5', 'NOT_LEADER_OR_FOLLOWER', 'no error', 'id11'],
+  ] as const)('have their own results if %s meets %s', (failed, error, result, delivered) =>
+    withMails({}, async ({ broker, sleep }) => {
+      let failures = 0;
+      beforeCalls((call) => {
+        if (call.kind !== 'schedule' || textOf(call.request.messages[0]!.value) !== failed) return;
+        if (failures++ === 0) throw new BrokerError(error);
+      });
+      const results = IDS.map((id) => (id === failed ? result : 'no error'));
+      expect(await replaceAll(broker, IDS)).toEqual(results);
+      await sleep(12_000);
+      expect(await valuesIn(broker)).toEqual([delivered]);
+    }),
+  );
+
+  test('stay before and after a cancellation between them', () =>
+    withMails({ brokers: 3 }, async ({ broker, sleep }) => {
+      // Create the internal topic, for which only the schedule requests would wait.
+      await schedule(broker, 60_000, [keyed('b')]);
+      const [, first, second] = await Promise.all([
+        replaceAll(broker, IDS.slice(0, 6)),
+        sleep(1).then(() => cancel(broker, ['a'])),
+        sleep(2).then(() => cancel(broker, ['a'])),
+        sleep(3).then(() => replaceAll(broker, IDS.slice(6))),
+      ]);
+      expect([first, second]).toEqual([['a'], []]);
+      await sleep(12_000);
+      expect(await valuesIn(broker)).toEqual(['id11']);
+    }));
+
+  test('keep their order among the other calls with their key', () =>
+    withMails({ brokers: 3 }, async ({ broker, sleep, now }) => {
+      const time = { atMs: Math.ceil(now()) + 5000 };
+      await Promise.all(
+        idsOf(30).map((value, at) =>
+          schedule(broker, 0, [keyed(IDS[at % 3]!, 'k', value)], { time }),
+        ),
+      );
+      await sleep(7000);
+      expect(await valuesIn(broker)).toEqual(['id27', 'id28', 'id29']);
+    }));
+
+  test('leave one record if several brokers route them', () =>
+    withMails({ brokers: 3 }, async ({ broker, cluster, sleep }) => {
+      const valuesOf = (id: number) => IDS.map((value) => `${id}${value}`);
+      const results = await Promise.all(
+        cluster.ids.map((id) => replaceAll(cluster.broker(id), valuesOf(id), IDS[id])),
+      );
+      expect(new Set(results.flat())).toEqual(new Set(['no error']));
+      await sleep(12_000);
+      expect(await valuesIn(broker)).toEqual([expect.stringMatching(/id11$/)]);
+    }));
+});
+
 describe('after the upgrade is finalized', () => {
   const finalize = (broker: BrokerApi) => broker.ask(finalizeUpgrade, { isAutomatic: false });
 
