@@ -16,17 +16,19 @@ const sources = readdirSync(directory)
 it('the bundled CLI is executable, and has its helper scripts next to it', () => {
   expect(statSync(command).mode & 0o111).toBe(0o111);
   expect(readdirSync(directory)).toEqual(
-    expect.arrayContaining(['main.js', 'replica.mjs', 'tcp-sink.mjs']),
+    expect.arrayContaining(['main.js', 'replica.js', 'tcp-sink.js']),
   );
 });
 
-it('the bundled CLI contains no code from other packages', () => {
+it('the bundled CLI contains no other package than fzstd', () => {
   const inputs = readdirSync(directory)
     .filter((name) => name.endsWith('.map'))
     .map((name) => JSON.parse(readFileSync(join(directory, name), 'utf8')) as { sources: string[] })
     .flatMap((map) => map.sources);
   expect(inputs).toContainEqual(expect.stringMatching(/\/src\/server\.ts$/));
-  expect(inputs.filter((path) => !/^[./]*src\//.test(path))).toEqual([]);
+  expect(inputs.filter((path) => !/^[./]*src\//.test(path))).toEqual([
+    expect.stringContaining('/fzstd/'),
+  ]);
 });
 
 it('the bundled CLI imports only packages that are installed with it', () => {
