@@ -6,7 +6,7 @@ import type { BrokerConfig } from './config/resolved-config.ts';
 import { listenersOf, type ListenerSettings } from './config/listeners.ts';
 import type { BrokerApi } from './api/broker-api.ts';
 import { endpointOf, voterHostOf, type Endpoint } from './cluster/advertised-addresses.ts';
-import type { FrameBudget } from './base/frame-budget.ts';
+import type { FrameBudget } from './gateway/memory/frame-budget.ts';
 import { ReadTurns } from './base/read-turns.ts';
 import { refuseCopies } from './cluster/metadata/initial-brokers.ts';
 import { BrokerNode, type BrokerNodeModules } from './broker/broker-node.ts';
@@ -25,17 +25,17 @@ import {
   type HttpGatewayLimits,
   type ListenForHttp,
 } from './gateway/http/server.ts';
-import type { AddressLimitsOptions } from './gateway/address-limits.ts';
+import type { AddressLimitsOptions } from './gateway/access/address-limits.ts';
 import {
   listenerMemory,
   type ListenerMemory,
   observeListenerMemory,
-} from './gateway/listener-memory.ts';
-import { RejectionLog } from './gateway/rejection-log.ts';
+} from './gateway/memory/listener-memory.ts';
+import { RejectionLog } from './gateway/access/rejection-log.ts';
 import { startKafkaGateway, type KafkaGateway } from './gateway/kafka/tcp-listener.ts';
 import { KAFKA_LIMITS, type KafkaLimits } from './gateway/kafka/limits.ts';
 import { KafkaSessions } from './gateway/kafka/kafka-sessions.ts';
-import { pendingLoginsWithin } from './gateway/pending-logins.ts';
+import { pendingLoginsWithin } from './gateway/access/pending-logins.ts';
 import { KafkaWebSocketClients } from './gateway/kafka/kafka-web-socket-clients.ts';
 import type { NodeId } from './model/ids.ts';
 import type { Authentication } from './model/sasl-authentication-interfaces.ts';
@@ -63,7 +63,7 @@ import {
 } from './storage/meta-properties.ts';
 import type { CheckToken } from './security/bearer-exchange.ts';
 import { createAuthentication } from './security/sasl-authenticator.ts';
-import { SpillFile } from './storage/disk/spill-file.ts';
+import { SpillFile } from './gateway/memory/spill-file.ts';
 import type { StorageRefused } from './storage/unusable-directory-error.ts';
 import { BrokerTls } from './transport/broker-tls.ts';
 import type { ServerTls } from './transport/server-tls.ts';

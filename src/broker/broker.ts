@@ -68,7 +68,7 @@ import {
   type ImportRequest,
 } from '../cluster/replicas/import-batches.ts';
 import { PartialBatches } from '../cluster/replicas/partial-batches.ts';
-import { clockAheadMs } from '../cluster/cluster-time.ts';
+import { clockAheadMs } from '../cluster/time/cluster-time.ts';
 import type { Connectivity } from '../cluster/leaders/connectivity.ts';
 import type { ClusterContext } from '../cluster/context.ts';
 import { WriteForwarder } from '../cluster/replicas/write-forwarder.ts';

@@ -6,7 +6,7 @@ import type { Logger } from '../platform/logger.ts';
 import type { Meter } from '../platform/metrics.ts';
 import type { Random } from '../platform/random.ts';
 import type { AskBroker } from './broker-query.ts';
-import type { ClusterTime } from './cluster-time.ts';
+import type { ClusterTime } from './time/cluster-time.ts';
 import type { LeaderLookup } from './leaders/leader-lookup.ts';
 import type { LimitMonitor } from './limit-monitor.ts';
 import type { ControllerClient } from './metadata/controller-client.ts';

@@ -8,7 +8,7 @@ import { nodePlatform } from '../client/node/node-platform.ts';
 import type { ClientPlatform } from '../client/platform-interface.ts';
 import { CLIENT_ID } from '../gateway/http/request-handling/request-quota.ts';
 import { InProcessConnection } from '../gateway/in-process-connection.ts';
-import type { StartPacer } from '../gateway/start-pacer.ts';
+import type { StartPacer } from '../gateway/reading/start-pacer.ts';
 import { Session } from '../gateway/ws/session.ts';
 import { BrokerError } from '../model/errors.ts';
 import { MemberFetcher } from './member-fetcher.ts';

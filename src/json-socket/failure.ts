@@ -2,7 +2,7 @@
 import { KafkaJSAggregateError, KafkaJSError, KafkaJSProtocolError } from '../client/errors.ts';
 import { STOPPING } from '../gateway/http/request-handling/request-dispatcher.ts';
 import { HttpError, statusOf } from '../gateway/http/response-builders.ts';
-import { CLOSE } from '../gateway/websocket-close-codes.ts';
+import { CLOSE } from '../protocol/websocket-close-codes.ts';
 import { BrokerError, errorNameOf } from '../model/errors.ts';
 import { INTERNAL_ERROR } from '../platform/connection-guard.ts';
 import { FrameError } from './requests.ts';

@@ -1,6 +1,6 @@
 /** JSON over a bare WebSocket, at `/v1/topics/TOPIC/records`. */
 import { installCodecs } from '../client/node/load-compression-codecs.ts';
-import { StartPacer } from '../gateway/start-pacer.ts';
+import { StartPacer } from '../gateway/reading/start-pacer.ts';
 import type { AcceptJsonSocket, JsonSocketModules } from '../gateway/ws/json-upgrade.ts';
 import { DeliveryQueue } from '../platform/delivery-queue.ts';
 import { JsonSocket } from './json-socket.ts';

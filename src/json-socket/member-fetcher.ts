@@ -7,9 +7,9 @@
  */
 import type { FetchRequest, FetchResult } from '../api/broker-api.ts';
 import { MalformedBytes } from '../base/byte-reader.ts';
-import { ResponseMemory } from '../gateway/response-memory.ts';
-import type { FetchReceiver, FetchSource } from '../gateway/shared-fetches.ts';
-import type { Fetcher } from '../gateway/ws/fan-out.ts';
+import { ResponseMemory } from '../gateway/memory/response-memory.ts';
+import type { FetchReceiver, FetchSource } from '../gateway/reading/shared-fetches.ts';
+import type { Fetcher } from '../gateway/reading/fan-out.ts';
 import { BrokerError } from '../model/errors.ts';
 import { baseOffsetAt, crcAt, lastOffsetDeltaAt, leaderEpochAt } from '../record/batch-header.ts';
 import { CodecMissing } from '../record/compression.ts';

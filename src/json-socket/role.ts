@@ -1,6 +1,6 @@
 /** The interface between a JSON socket and its writer, reader or member. */
 import type { ClientCall } from '../gateway/http/request-handling/client-call.ts';
-import type { StartPacer } from '../gateway/start-pacer.ts';
+import type { StartPacer } from '../gateway/reading/start-pacer.ts';
 import type { JsonSocketModules } from '../gateway/ws/json-upgrade.ts';
 import type { ConnectionGuard } from '../platform/connection-guard.ts';
 import type { DeliveryQueue } from '../platform/delivery-queue.ts';

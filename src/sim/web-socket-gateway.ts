@@ -5,11 +5,11 @@
 import type { BrokerApi } from '../api/broker-api.ts';
 import { SETTINGS } from '../config/settings.ts';
 import { Allowance, SESSION_LIMITS, SUBSCRIPTIONS_OF_ALL_MAX } from '../gateway/ws/limits.ts';
-import { ByteBudget } from '../gateway/byte-budget.ts';
+import { ByteBudget } from '../gateway/memory/byte-budget.ts';
 import { createSessionMeter } from '../gateway/ws/session-metrics.ts';
 import { Session, type SessionModules } from '../gateway/ws/session.ts';
-import { FanOut } from '../gateway/ws/fan-out.ts';
-import { PendingLogins } from '../gateway/pending-logins.ts';
+import { FanOut } from '../gateway/reading/fan-out.ts';
+import { PendingLogins } from '../gateway/access/pending-logins.ts';
 import type { Clock } from '../platform/clock.ts';
 import type { Logger } from '../platform/logger.ts';
 import type { Address, Network } from '../platform/network.ts';

@@ -169,3 +169,6 @@ export class DirectoryFormat {
     if (this.isExact) for (const then of this.waiting.splice(0)) then();
   }
 }
+
+/** The file in a data directory that holds the frames of slow clients. */
+export const SPILL = 'spill';

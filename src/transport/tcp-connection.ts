@@ -1,8 +1,8 @@
 import type { Socket } from 'node:net';
 import { FrameAssembler, frameHeader } from '../base/frame-assembler.ts';
-import type { FrameBudget } from '../base/frame-budget.ts';
+import type { FrameBudget } from '../gateway/memory/frame-budget.ts';
 import type { ReadTurns } from '../base/read-turns.ts';
-import { FrameWatch } from '../base/frame-watch.ts';
+import { FrameWatch } from '../gateway/memory/frame-watch.ts';
 import { invariant } from '../base/invariant.ts';
 import { takenBytesOf, type WritingSocket } from '../base/socket-write-progress.ts';
 import {
@@ -26,7 +26,7 @@ export interface TcpConnectionOptions extends CertifiedIdentity {
   readonly sentFrameBytesMax?: number;
   /**
    * The timeout for receiving the rest of a partly received frame. The timer restarts if at least
-   * `PROGRESS_BYTES_MIN` bytes (base/frame-watch.ts) arrived during that time. Default:
+   * `PROGRESS_BYTES_MIN` bytes (gateway/memory/frame-watch.ts) arrived during that time. Default:
    * no timeout.
    */
   readonly frameMsMax?: number;

@@ -98,12 +98,12 @@ function otherSteps(): ReleaseStep[] {
     {
       name: `conditions against ${LAST_RELEASE.version}`,
       command: () => npm('bench', 'conditions', '--against', LAST_RELEASE.version),
-      watches: ['bench/scenarios/conditions', 'src/client', 'src/host'],
+      watches: ['bench/scenarios/conditions', 'src/client', 'src/gateway', 'src/host'],
     },
     ...[LAST_RELEASE, SPEED_BASELINE].map((old) => ({
       name: `speed against ${old.version}`,
       command: () => npm('bench', 'builds', ...builds(old), '--loads', SPEED_LOADS),
-      watches: ['src/client/producer', 'src/host', 'src/partition', 'src/storage'],
+      watches: ['src/client/producer', 'src/gateway', 'src/host', 'src/partition', 'src/storage'],
       isTable: true,
     })),
   ];

@@ -9,10 +9,10 @@ import { installCodecs } from '../../src/client/node/load-compression-codecs.ts'
 import { ClientCall } from '../../src/gateway/http/request-handling/client-call.ts';
 import { parseReadOptions } from '../../src/gateway/http/topics/parse-request.ts';
 import { TopicReader } from '../../src/gateway/http/topics/read-records.ts';
-import { SendQueue } from '../../src/gateway/send-queue.ts';
+import { SendQueue } from '../../src/gateway/memory/send-queue.ts';
 import type { ListenerContext } from '../../src/gateway/ws/client-session.ts';
 import type { KeyCacheOptions } from '../../src/gateway/key-filters/key-cache.ts';
-import { FanOut } from '../../src/gateway/ws/fan-out.ts';
+import { FanOut } from '../../src/gateway/reading/fan-out.ts';
 import { Allowance } from '../../src/gateway/ws/limits.ts';
 import type { SessionModules } from '../../src/gateway/ws/session.ts';
 import { METADATA_LEVEL } from '../../src/metadata/metadata-feature-level.ts';

@@ -3,7 +3,7 @@
  * carries its URL.
  */
 import type { IncomingMessage } from 'node:http';
-import { RejectionLog } from '../../src/gateway/rejection-log.ts';
+import { RejectionLog } from '../../src/gateway/access/rejection-log.ts';
 import type { ListenerContext } from '../../src/gateway/ws/client-session.ts';
 import { jsonSockets } from '../../src/json-socket/json-sockets.ts';
 import { type Logger, SILENT_LOGGER } from '../../src/platform/logger.ts';

@@ -3,8 +3,8 @@
  * file. Every slice that comes back from the file is compared with the frame that went in.
  */
 import { areSameBytes, joinChunks } from '../../src/base/bytes.ts';
-import { listenerMemory, type ListenerMemory } from '../../src/gateway/listener-memory.ts';
-import type { UnsentFrame } from '../../src/gateway/unsent-frames.ts';
+import { listenerMemory, type ListenerMemory } from '../../src/gateway/memory/listener-memory.ts';
+import type { UnsentFrame } from '../../src/gateway/memory/unsent-frames.ts';
 import type { Clock } from '../../src/platform/clock.ts';
 import { type Disk, DiskFault, type DiskFile } from '../../src/platform/disk.ts';
 import { SILENT_LOGGER } from '../../src/platform/logger.ts';
@@ -12,7 +12,7 @@ import { sleep } from '../../src/platform/timers.ts';
 import { DATA_DIRECTORY } from '../../src/sim/sim-cluster.ts';
 import type { SimRandom } from '../../src/sim/sim-random.ts';
 import type { Simulation } from '../../src/sim/simulation.ts';
-import { SpillFile } from '../../src/storage/disk/spill-file.ts';
+import { SpillFile } from '../../src/gateway/memory/spill-file.ts';
 
 const SIZES = { responses: 8000, responseOverflow: 4000, sliceBytes: 512 };
 

@@ -121,9 +121,9 @@ describe('the sources', () => {
       'src/broker/admin-operations/operation-context.ts',
       'src/broker/broker-node.ts',
       'src/broker/broker.ts',
-      'src/cluster/cluster-clock.ts',
-      'src/cluster/cluster-time.ts',
       'src/cluster/context.ts',
+      'src/cluster/time/cluster-clock.ts',
+      'src/cluster/time/cluster-time.ts',
     ]);
     const writers = source.filter(({ path }) =>
       /^src\/(?:json-socket|gateway\/http\/(?:topics|streams))\//.test(path),
@@ -150,7 +150,8 @@ describe('the folders that must run without Node or browser APIs', () => {
   it('include every folder in the layers below the gateways', () => {
     const { layers } = readJson('src/layers.json') as { layers: Record<string, number> };
     const below = Object.keys(layers).filter((folder) => layers[folder]! < layers['gateway']!);
-    expect(below.filter((folder) => !PURE.includes(folder))).toEqual([]);
+    // Its job is to adapt a package of Node.
+    expect(below.filter((folder) => !PURE.includes(folder))).toEqual(['websocket']);
   });
 
   it('do not use Buffer, process, Node modules, or the global clock, timers or random numbers', () => {

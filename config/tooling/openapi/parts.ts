@@ -1,5 +1,5 @@
 /** The parts that operations share: parameters, bodies, error responses and authentication. */
-import { COOKIE } from '../../../src/gateway/authenticate-http-request.ts';
+import { COOKIE } from '../../../src/gateway/access/authenticate-http-request.ts';
 import { NODE_ID_MAX } from '../../../src/model/ids.ts';
 import { ref, type Schema } from './type-schemas.ts';
 

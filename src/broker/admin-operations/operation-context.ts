@@ -5,7 +5,7 @@
 import type { BrokerApi, ShareApi } from '../../api/broker-api.ts';
 import type { RecoveryPlan } from '../../api/recovery-plan.ts';
 import type { BrokerConfig } from '../../config/resolved-config.ts';
-import type { ClusterTime } from '../../cluster/cluster-time.ts';
+import type { ClusterTime } from '../../cluster/time/cluster-time.ts';
 import type { ClusterContext } from '../../cluster/context.ts';
 import type { ConnectivityTracker } from '../../cluster/leaders/connectivity-tracker.ts';
 import type { MultiRaftHost } from '../../host/multi-raft-host.ts';

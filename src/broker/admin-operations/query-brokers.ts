@@ -6,7 +6,7 @@ import { BrokerError } from '../../model/errors.ts';
 import type { NodeId } from '../../model/ids.ts';
 import { withTimeout } from '../../platform/timers.ts';
 import { defaultsQuery } from '../../cluster/cluster-defaults.ts';
-import { timeQuery } from '../../cluster/cluster-time.ts';
+import { timeQuery } from '../../cluster/time/cluster-time.ts';
 import { RemoteBroker } from '../../cluster/remote-broker.ts';
 import { linksQuery } from '../../cluster/leaders/connectivity-tracker.ts';
 import { UNREADABLE, type BrokerResult } from '../../cluster/query-result.ts';

@@ -12,7 +12,7 @@ import { showBytes, showCount } from '../../base/format-units.ts';
 import type { SelfDescription } from '../../broker/admin-operations/describe-local-broker.ts';
 import { ok, problem, type Check } from './check-result.ts';
 import { MetricsText } from './metrics-text.ts';
-import { clockAheadMs } from '../../cluster/cluster-time.ts';
+import { clockAheadMs } from '../../cluster/time/cluster-time.ts';
 import { ignoredThreads } from '../../config/warnings.ts';
 
 /** Name prefixes of the metrics that the checks need. */

@@ -1,7 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { randomBytes } from 'node:crypto';
 import { uniformInteger } from '../../base/uniform-random-integer.ts';
-import { atEndOfTurn } from '../../gateway/ws/end-of-turn.ts';
+import { atEndOfTurn } from '../../websocket/end-of-turn.ts';
 import { startLongTimer } from '../../platform/long-timer.ts';
 import { BrokerSpread } from '../cluster/broker-spread.ts';
 import { LeaderRoutes } from '../cluster/leader-routes.ts';

@@ -3,7 +3,7 @@ import type { IncomingMessage } from 'node:http';
 import { connect, type NetConnectOpts, type OnReadOpts, type Socket } from 'node:net';
 import { WebSocket, type ClientOptions } from 'ws';
 import { listenForAbort } from '../../base/abort-signal-listeners.ts';
-import { WsConnection } from '../../gateway/ws/ws-connection.ts';
+import { WsConnection } from '../../websocket/ws-connection.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { Connection } from '../../platform/network.ts';
 import { announcedBytes, SUBPROTOCOL } from '../../protocol/client-frame.ts';

@@ -21,7 +21,7 @@ import type { Clock, Timer } from '../../platform/clock.ts';
 import type { Logger } from '../../platform/logger.ts';
 import type { Random } from '../../platform/random.ts';
 import { LogDamage } from '../../storage/log.ts';
-import type { ClusterTime } from '../cluster-time.ts';
+import type { ClusterTime } from '../time/cluster-time.ts';
 
 export interface CompactionSchedulerOptions {
   /** How long to wait before checking again when no log needs compaction. */

@@ -6,7 +6,7 @@ import type { Replica } from '../../partition/replica.ts';
 import type { TopicSettings } from '../metadata/topic-settings.ts';
 import { CompactionScheduler, type CompactionSchedulerModules } from './compaction-scheduler.ts';
 import { Retention } from './retention.ts';
-import type { ClusterTime } from '../cluster-time.ts';
+import type { ClusterTime } from '../time/cluster-time.ts';
 import type { Meter } from '../../platform/metrics.ts';
 import type { ClusterDefaults } from '../cluster-defaults.ts';
 import { RetentionMonitor } from './retention-monitor.ts';

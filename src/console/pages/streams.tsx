@@ -14,7 +14,7 @@ import type { TopicPartition } from '../../model/topic-partition.ts';
 import { unavailableNotice } from '../../api/views/unavailable-partitions.ts';
 
 /**
- * This type and the next describe the JSON that src/gateway/stream-views.ts sends.
+ * This type and the next describe the JSON that src/gateway/views/stream-views.ts sends.
  */
 interface StreamRow {
   readonly name: string;

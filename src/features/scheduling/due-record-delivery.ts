@@ -28,7 +28,7 @@ import {
   type BatchProducer,
 } from '../../record/batch-header.ts';
 import { murmur2 } from '../../record/murmur2.ts';
-import type { ClusterTime } from '../../cluster/cluster-time.ts';
+import type { ClusterTime } from '../../cluster/time/cluster-time.ts';
 import type { AppendRequest, AppendResponse } from './append-once.ts';
 import type { Entry } from './pending-record-index.ts';
 import type { ScheduledMessage } from './requests.ts';

@@ -6,7 +6,7 @@
  * stores the record again with an earlier due time once that delay has passed, or the clocks agree.
  * A new leader measures the whole delay again.
  */
-import type { ClusterTime } from '../../cluster/cluster-time.ts';
+import type { ClusterTime } from '../../cluster/time/cluster-time.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
 import type { Entry } from './pending-record-index.ts';
 import { decodeStored, encodeStored, messageOf, topicIdOf } from './records.ts';

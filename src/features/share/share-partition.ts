@@ -32,7 +32,7 @@ import {
 } from './state/delivery-tracker.ts';
 import { mayRedeliver, type FetchBudget } from './state/fetch-budget.ts';
 import type { SuspectLoad } from './state/suspect-limit.ts';
-import type { ClusterTime } from '../../cluster/cluster-time.ts';
+import type { ClusterTime } from '../../cluster/time/cluster-time.ts';
 import type { Acknowledgement, FetchRequest } from '../../api/share/requests.ts';
 import {
   encodeDelivery,

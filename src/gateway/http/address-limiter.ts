@@ -4,8 +4,8 @@
  */
 import type { Server } from 'node:http';
 import type { Socket } from 'node:net';
-import type { AddressLimits } from '../address-limits.ts';
-import type { RejectionLog } from '../rejection-log.ts';
+import type { AddressLimits } from '../access/address-limits.ts';
+import type { RejectionLog } from '../access/rejection-log.ts';
 
 export class AddressLimiter {
   private readonly limits: AddressLimits;

@@ -1,9 +1,9 @@
 /** The checks that every HTTP request passes before it reaches a route. */
 import type { IncomingMessage } from 'node:http';
 import { initialPrincipal, type Principal } from '../../model/principal.ts';
-import { isHostAllowed } from '../allowed-origins.ts';
-import type { RejectionLog } from '../rejection-log.ts';
-import { howToLogIn, isBrowser, principalOf } from '../authenticate-http-request.ts';
+import { isHostAllowed } from '../access/allowed-origins.ts';
+import type { RejectionLog } from '../access/rejection-log.ts';
+import { howToLogIn, isBrowser, principalOf } from '../access/authenticate-http-request.ts';
 import type { ListenerContext } from '../ws/client-session.ts';
 import { HttpError } from './response-builders.ts';
 

@@ -8,14 +8,14 @@
  */
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import { BrokerError } from '../../model/errors.ts';
-import { bearer } from '../authentication.ts';
+import { bearer } from '../access/authentication.ts';
 import {
   bearerTokenOf,
   COOKIE,
   isTrustedPage,
   principalBy,
   type LoginPolicy,
-} from '../authenticate-http-request.ts';
+} from '../access/authenticate-http-request.ts';
 import { allowedHeaders } from './request-handling/browser-policy.ts';
 import { httpError, httpFailure, json, type HttpResponse } from './response-builders.ts';
 

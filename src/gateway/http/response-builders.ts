@@ -1,7 +1,7 @@
 /** Helpers that build HTTP responses. */
 import { BrokerError, type ErrorName } from '../../model/errors.ts';
 import type { Logger } from '../../platform/logger.ts';
-import type { UnsentFrame } from '../unsent-frames.ts';
+import type { UnsentFrame } from '../memory/unsent-frames.ts';
 
 export type HttpHeaders = Readonly<Record<string, string>>;
 

@@ -34,8 +34,8 @@ import type { Logger } from '../../platform/logger.ts';
 import type { Meter } from '../../platform/metrics.ts';
 import { NetworkFault, type Address } from '../../platform/network.ts';
 import type { Schema, SchemaQuery } from '../../schema/registry-schema-types.ts';
-import { REJECT_ALL_LOGINS } from '../reject-all-logins.ts';
-import { RejectionLog } from '../rejection-log.ts';
+import { REJECT_ALL_LOGINS } from '../access/reject-all-logins.ts';
+import { RejectionLog } from '../access/rejection-log.ts';
 import {
   GATEWAY_LIMITS,
   PREFIX_HINT,
@@ -47,12 +47,12 @@ import {
 import type { ListenerContext } from '../ws/client-session.ts';
 import type { LoadJsonSockets } from '../ws/json-upgrade.ts';
 import { SESSION_LIMITS, type SessionLimits } from '../ws/limits.ts';
-import { listenerMemory, type ListenerMemory } from '../listener-memory.ts';
+import { listenerMemory, type ListenerMemory } from '../memory/listener-memory.ts';
 import { createSessionMeter } from '../ws/session-metrics.ts';
-import { AddressLimits } from '../address-limits.ts';
+import { AddressLimits } from '../access/address-limits.ts';
 import { AddressLimiter } from './address-limiter.ts';
 import { handleLogin, LOGIN_PATH } from './login-route.ts';
-import { challengesOf } from '../authenticate-http-request.ts';
+import { challengesOf } from '../access/authenticate-http-request.ts';
 import { RequestDispatcher } from './request-handling/request-dispatcher.ts';
 import type { DataRoute } from './request-handling/route-handler-types.ts';
 import { LONG_QUEUE_MS_MAX } from './request-handling/request-quota.ts';
@@ -136,7 +136,7 @@ export interface HttpGatewayOptions {
   readonly limits?: Partial<HttpGatewayLimits>;
   /** Shared with the other listeners. Default: budgets of its own, with the largest sizes. */
   readonly memory?: ListenerMemory;
-  /** The origins of other web pages that may connect. See gateway/allowed-origins.ts. */
+  /** The origins of other web pages that may connect. See gateway/access/allowed-origins.ts. */
   readonly allowedOrigins?: readonly string[];
   /** The host names that this broker advertises to clients. */
   readonly advertisedHosts?: readonly string[];

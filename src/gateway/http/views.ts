@@ -1,6 +1,6 @@
 /** Makes the JSON views of the HTTP API available to clients that watch them over a WebSocket. */
 import { BrokerError } from '../../model/errors.ts';
-import type { ViewSource } from '../shared-views.ts';
+import type { ViewSource } from '../views/shared-views.ts';
 import type { RouteModules } from './route-types.ts';
 import { findRoute, queryThatCounts } from './monitoring-routes.ts';
 

@@ -5,13 +5,13 @@
  */
 import { splitChunks } from '../../base/bytes.ts';
 import { FrameAssembler, frameHeader, FrameTooLong } from '../../base/frame-assembler.ts';
-import type { FrameBudget } from '../../base/frame-budget.ts';
-import { FrameWatch } from '../../base/frame-watch.ts';
+import type { FrameBudget } from '../memory/frame-budget.ts';
+import { FrameWatch } from '../memory/frame-watch.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { ConnectionGuard } from '../../platform/connection-guard.ts';
 import type { Address, ConnectionHandlers } from '../../platform/network.ts';
 import { MESSAGE_BYTES_MAX } from '../../protocol/kafka/web-socket-constants.ts';
-import { CLOSE } from '../websocket-close-codes.ts';
+import { CLOSE } from '../../protocol/websocket-close-codes.ts';
 import type { SessionConnection } from '../session-connection-type.ts';
 
 export interface ByteStreamLimits {

@@ -6,7 +6,7 @@
  */
 import type { Connectivity } from '../../cluster/leaders/connectivity.ts';
 import type { Clock } from '../../platform/clock.ts';
-import { CLOSE } from '../websocket-close-codes.ts';
+import { CLOSE } from '../../protocol/websocket-close-codes.ts';
 import { sleep, withTimeout } from '../../platform/timers.ts';
 import { Disconnect } from './connection-errors.ts';
 

@@ -1,4 +1,4 @@
-import { CLOSE } from '../websocket-close-codes.ts';
+import { CLOSE } from '../../protocol/websocket-close-codes.ts';
 
 /** Thrown to close the connection when the protocol has no response for the situation. */
 export class Disconnect extends Error {

@@ -3,7 +3,7 @@
  * stays idle for too long.
  */
 import type { Clock, Timer } from '../../platform/clock.ts';
-import { CLOSE } from '../websocket-close-codes.ts';
+import { CLOSE } from '../../protocol/websocket-close-codes.ts';
 import type { KafkaLimits } from './limits.ts';
 
 export interface SilenceModules {

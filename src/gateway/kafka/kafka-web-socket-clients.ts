@@ -7,7 +7,7 @@
  * the current leaders. This redirects the client faster than closing the connection would. If that
  * broker may be running behind a broken link, the client is refused, so that it tries its next URL.
  */
-import type { FrameBudget } from '../../base/frame-budget.ts';
+import type { FrameBudget } from '../memory/frame-budget.ts';
 import type { NodeId } from '../../model/ids.ts';
 import type { Authentication } from '../../model/sasl-authentication-interfaces.ts';
 import { UNNAMED_LISTENER } from '../../model/advertised-listeners.ts';
@@ -15,10 +15,10 @@ import type { Clock } from '../../platform/clock.ts';
 import type { AcceptTunnel, TunnelClient } from '../../host/peers/tunnels.ts';
 import type { PassedClient } from '../../host/peers/handshake-frame-codec.ts';
 import type { Tunnel } from '../../host/peers/tunnel.ts';
-import { CLOSE } from '../websocket-close-codes.ts';
-import { REJECT_ALL_LOGINS } from '../reject-all-logins.ts';
+import { CLOSE } from '../../protocol/websocket-close-codes.ts';
+import { REJECT_ALL_LOGINS } from '../access/reject-all-logins.ts';
 import type { SessionConnection } from '../session-connection-type.ts';
-import { rejectConnection } from '../reject-connection.ts';
+import { rejectConnection } from '../access/reject-connection.ts';
 import { byName } from './advertised-brokers.ts';
 import { ByteStream } from './byte-stream.ts';
 import { UNREACHABLE_BROKERS } from './client-redirect.ts';

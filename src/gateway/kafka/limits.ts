@@ -1,7 +1,7 @@
 /** Resource limits for clients of the Kafka listener. */
 import { SETTINGS } from '../../config/settings.ts';
-import type { AddressLimitsOptions } from '../address-limits.ts';
-import { pendingLoginsWithin } from '../pending-logins.ts';
+import type { AddressLimitsOptions } from '../access/address-limits.ts';
+import { pendingLoginsWithin } from '../access/pending-logins.ts';
 import type { FetchSessionLimits } from './fetch-session-cache.ts';
 import type { ShareSessionLimits } from './share-sessions.ts';
 

@@ -16,8 +16,8 @@ import { endFor, sizeOf } from '../../partition/reader.ts';
 import type { Isolation } from '../../model/isolation-level.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
 import { baseOffsetAt, lastOffsetDeltaAt } from '../../record/batch-header.ts';
-import type { SharedFetches } from '../shared-fetches.ts';
-import type { ResponseMemory } from '../response-memory.ts';
+import type { SharedFetches } from '../reading/shared-fetches.ts';
+import type { ResponseMemory } from '../memory/response-memory.ts';
 
 export interface ReadAheadModules {
   /** Lets consumers that read at the same offset share one long poll to the partition leader. */

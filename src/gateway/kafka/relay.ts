@@ -6,10 +6,10 @@
 import type { Clock } from '../../platform/clock.ts';
 import type { ConnectionGuard } from '../../platform/connection-guard.ts';
 import type { Tunnel } from '../../host/peers/tunnel.ts';
-import { CLOSE } from '../websocket-close-codes.ts';
+import { CLOSE } from '../../protocol/websocket-close-codes.ts';
 import type { SessionConnection } from '../session-connection-type.ts';
-import type { ResponseMemory } from '../response-memory.ts';
-import { type OutboxLimits, SendQueue } from '../send-queue.ts';
+import type { ResponseMemory } from '../memory/response-memory.ts';
+import { type OutboxLimits, SendQueue } from '../memory/send-queue.ts';
 
 const PUSH_BYTES_MAX = 1024 * 1024;
 

@@ -2,8 +2,8 @@
  * Sends the responses of one connection in request order: a response that is ready early waits for
  * the earlier responses. The session limits the number and size of the waiting responses.
  */
-import type { SendQueue } from '../send-queue.ts';
-import type { UnsentFrame } from '../unsent-frames.ts';
+import type { SendQueue } from '../memory/send-queue.ts';
+import type { UnsentFrame } from '../memory/unsent-frames.ts';
 
 type Chunks = readonly Uint8Array[];
 

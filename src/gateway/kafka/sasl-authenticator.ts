@@ -18,7 +18,7 @@ import type {
 import type { Principal } from '../../model/principal.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
 import type { ApiName, ResponseDraft } from '../../protocol/kafka/api-registry.ts';
-import { CLOSE } from '../websocket-close-codes.ts';
+import { CLOSE } from '../../protocol/websocket-close-codes.ts';
 import { Disconnect, LoginExpired } from './connection-errors.ts';
 import { NO_ERROR } from './error-codes.ts';
 import type { KafkaLimits } from './limits.ts';

@@ -14,7 +14,7 @@ import { baseOffsetAt, leaderEpochAt } from '../../record/batch-header.ts';
 import { emptyBatchBefore } from '../../record/empty-batches.ts';
 import type { KeyPattern } from '../../record/key-filter.ts';
 import { endOffsetOf } from '../../storage/reading/find-timestamp.ts';
-import type { FetchReceiver, FetchSource } from '../shared-fetches.ts';
+import type { FetchReceiver, FetchSource } from '../reading/shared-fetches.ts';
 import type { KeySearch } from './cached-log.ts';
 import {
   PartitionTail,

@@ -3,7 +3,7 @@
  * together they read the log once. A turn ends with its fetch, so no reader can hold up the others.
  */
 import type { FetchRequest } from '../../api/broker-api.ts';
-import type { SearchQueue } from '../search-queue.ts';
+import type { SearchQueue } from '../reading/search-queue.ts';
 import { logName } from './key-cache.ts';
 
 export interface Scan {

@@ -2,7 +2,7 @@
 import type { BrokerApi, FetchRequest, FetchResult } from '../../api/broker-api.ts';
 import { endFor } from '../../partition/reader.ts';
 import { baseOffsetAt, lastOffsetDeltaAt } from '../../record/batch-header.ts';
-import type { ResponseMemory } from '../response-memory.ts';
+import type { ResponseMemory } from '../memory/response-memory.ts';
 
 export class BudgetedFetches {
   private readonly memory: ResponseMemory;

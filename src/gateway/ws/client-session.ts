@@ -1,6 +1,6 @@
 /** What the WebSocket gateway and the sessions of all its protocols know about each other. */
 import type { ClientRoute } from '../advertised-broker-addresses.ts';
-import type { LoginPolicy } from '../authenticate-http-request.ts';
+import type { LoginPolicy } from '../access/authenticate-http-request.ts';
 
 /** The operations that the gateway calls on a client's session, mainly at shutdown. */
 export interface ClientSession {

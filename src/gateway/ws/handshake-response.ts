@@ -6,8 +6,8 @@ import type { BrokerApi } from '../../api/broker-api.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { PROTOCOL_VERSION, type ClientFrame } from '../../protocol/client-frame.ts';
 import type { flotilla } from '../../protocol/generated/flotilla.js';
-import { CONSOLE_WRITES } from '../console-access.ts';
-import type { SharedViews } from '../shared-views.ts';
+import { CONSOLE_WRITES } from '../access/console-access.ts';
+import type { SharedViews } from '../views/shared-views.ts';
 import type { SessionLimits } from './limits.ts';
 import type { Login } from './login.ts';
 

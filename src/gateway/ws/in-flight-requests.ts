@@ -14,7 +14,7 @@ import { BrokerError } from '../../model/errors.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
 import type { SessionLimits } from './limits.ts';
-import type { ByteBudget } from '../byte-budget.ts';
+import type { ByteBudget } from '../memory/byte-budget.ts';
 
 interface NewRequest {
   readonly kind: RequestKind;

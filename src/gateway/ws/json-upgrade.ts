@@ -5,11 +5,11 @@
 import type { IncomingMessage } from 'node:http';
 import { joinChunks } from '../../base/bytes.ts';
 import type { Random } from '../../platform/random.ts';
-import type { RejectionLog } from '../rejection-log.ts';
+import type { RejectionLog } from '../access/rejection-log.ts';
 import type { SessionConnection } from '../session-connection-type.ts';
 import type { SessionModules } from './session.ts';
 import type { ClientSession, ListenerContext } from './client-session.ts';
-import { WsConnection } from './ws-connection.ts';
+import { WsConnection } from '../../websocket/ws-connection.ts';
 import type { LocalBroker } from '../../cluster/local-broker.ts';
 
 export const JSON_SUBPROTOCOL = 'json';

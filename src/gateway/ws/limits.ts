@@ -3,7 +3,7 @@
  * reports the limits that the client needs to know.
  */
 import { SETTINGS } from '../../config/settings.ts';
-import type { OutboxLimits } from '../send-queue.ts';
+import type { OutboxLimits } from '../memory/send-queue.ts';
 
 const KIB = 1024;
 const MIB = 1024 * KIB;

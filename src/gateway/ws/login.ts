@@ -18,7 +18,7 @@ import type {
 import type { Principal } from '../../model/principal.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
 import type { flotilla } from '../../protocol/generated/flotilla.js';
-import { bearer, logInAtOnce, notOffered } from '../authentication.ts';
+import { bearer, logInAtOnce, notOffered } from '../access/authentication.ts';
 import type { SessionLimits } from './limits.ts';
 
 type HelloRequest = flotilla.v1.HelloRequest.$Properties;

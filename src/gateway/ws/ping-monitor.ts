@@ -2,10 +2,10 @@
 import type { WebSocket } from 'ws';
 import type { Clock, Timer } from '../../platform/clock.ts';
 import type { ConnectionGuard } from '../../platform/connection-guard.ts';
-import { CLOSE } from '../websocket-close-codes.ts';
+import { CLOSE } from '../../protocol/websocket-close-codes.ts';
 import type { ClientSession } from './client-session.ts';
 import { SLICE_PUSHES } from '../../platform/delivery-queue.ts';
-import type { WsConnection } from './ws-connection.ts';
+import type { WsConnection } from '../../websocket/ws-connection.ts';
 
 export interface PingLimits {
   readonly pingMs: number;

@@ -4,7 +4,7 @@
  */
 import { ReadTurns } from '../../base/read-turns.ts';
 import { sizeOf } from '../../partition/reader.ts';
-import { FRAGMENT_BYTES_MIN, WsConnection } from './ws-connection.ts';
+import { FRAGMENT_BYTES_MIN, WsConnection } from '../../websocket/ws-connection.ts';
 
 /** The first byte of a final binary frame (RFC 6455, section 5.2). */
 const FINAL_BINARY = 0x82;

@@ -1,7 +1,7 @@
 import type { ErrorName } from '../../model/errors.ts';
 import { answerHistogram, startAtZero, type Meter } from '../../platform/metrics.ts';
 import type { RequestKind } from '../../protocol/client-frame.ts';
-import { CLOSE } from '../websocket-close-codes.ts';
+import { CLOSE } from '../../protocol/websocket-close-codes.ts';
 
 /** The metrics of the WebSocket gateway. */
 export interface SessionMeter {

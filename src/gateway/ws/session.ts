@@ -51,10 +51,10 @@ import { checkVersion, introduction } from './handshake-response.ts';
 import { decodeRequest } from './decode-request.ts';
 import { InFlightRequests } from './in-flight-requests.ts';
 import { type Allowance, type SessionLimits } from './limits.ts';
-import type { ByteBudget } from '../byte-budget.ts';
+import type { ByteBudget } from '../memory/byte-budget.ts';
 import { STRAIGHT, type ClientRoute } from '../advertised-broker-addresses.ts';
-import { CLOSE } from '../websocket-close-codes.ts';
-import { brokerFor } from '../console-access.ts';
+import { CLOSE } from '../../protocol/websocket-close-codes.ts';
+import { brokerFor } from '../access/console-access.ts';
 import { Login } from './login.ts';
 import {
   errorFrame,
@@ -63,14 +63,14 @@ import {
   type ResponseChunks,
 } from './execute-request.ts';
 import { asBrokerError, isOfLogin, NO_LOGIN, REFUSALS } from './session-errors.ts';
-import { SendQueue } from '../send-queue.ts';
-import { SessionAccess } from '../session-access.ts';
+import { SendQueue } from '../memory/send-queue.ts';
+import { SessionAccess } from '../access/session-access.ts';
 import { ShareCalls } from './share-calls.ts';
-import { QuotaThrottle } from '../quota-throttle.ts';
+import { QuotaThrottle } from '../access/quota-throttle.ts';
 import type { SessionMeter } from './session-metrics.ts';
-import type { Fetcher } from './fan-out.ts';
-import type { SharedViews } from '../shared-views.ts';
-import type { PendingLogins } from '../pending-logins.ts';
+import type { Fetcher } from '../reading/fan-out.ts';
+import type { SharedViews } from '../views/shared-views.ts';
+import type { PendingLogins } from '../access/pending-logins.ts';
 import { ByteRateThrottle, type ThrottledSession } from './byte-rate-throttle.ts';
 import { Subscriptions, type SubscriptionSession } from './subscriptions.ts';
 import { Watches, type WatchingSession } from './watches.ts';

@@ -32,11 +32,11 @@ import type { Clock, Timer } from '../../platform/clock.ts';
 import type { ConnectionGuard } from '../../platform/connection-guard.ts';
 import { backoffMs } from '../../platform/timers.ts';
 import { recordsCountAt } from '../../record/batch-header.ts';
-import type { Reservation, ResponseMemory } from '../response-memory.ts';
-import type { FetchReceiver } from '../shared-fetches.ts';
+import type { Reservation, ResponseMemory } from '../memory/response-memory.ts';
+import type { FetchReceiver } from '../reading/shared-fetches.ts';
 import { readStateOf } from './push-frames.ts';
-import type { ReadPosition } from './read-position.ts';
-import { isOnlyProgress } from './subscription-reads.ts';
+import type { ReadPosition } from '../reading/read-position.ts';
+import { isOnlyProgress } from '../reading/subscription-reads.ts';
 import { StallTracker } from './stall-tracker.ts';
 
 /** A subscription's interface to the connection and to the session's other subscriptions. */

@@ -22,11 +22,11 @@ import type { flotilla } from '../../protocol/generated/flotilla.js';
 import type { Allowance, SessionLimits } from './limits.ts';
 import type { ResponseChunks } from './execute-request.ts';
 import { ConnectionReaders } from '../key-filters/connection-readers.ts';
-import type { Reservation, ResponseMemory } from '../response-memory.ts';
+import type { Reservation, ResponseMemory } from '../memory/response-memory.ts';
 import { IdleNotices, type NotifiedSession } from './idle-notices.ts';
-import { ReadPosition } from './read-position.ts';
-import type { Fetcher } from './fan-out.ts';
-import { SubscriptionReads } from './subscription-reads.ts';
+import { ReadPosition } from '../reading/read-position.ts';
+import type { Fetcher } from '../reading/fan-out.ts';
+import { SubscriptionReads } from '../reading/subscription-reads.ts';
 import { READ_BYTES_MAX, Subscription, type SubscriptionOutput } from './subscription.ts';
 
 export interface SubscriptionModules {

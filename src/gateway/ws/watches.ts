@@ -10,9 +10,9 @@ import type { Clock, Timer } from '../../platform/clock.ts';
 import type { ConnectionGuard } from '../../platform/connection-guard.ts';
 import { encodeResponse } from '../../protocol/client-frame.ts';
 import type { flotilla } from '../../protocol/generated/flotilla.js';
-import type { SharedViews, Viewer } from '../shared-views.ts';
-import { isStreamDataView } from '../stream-view-paths.ts';
-import type { ViewSnapshot } from '../view-snapshot.ts';
+import type { SharedViews, Viewer } from '../views/shared-views.ts';
+import { isStreamDataView } from '../views/stream-view-paths.ts';
+import type { ViewSnapshot } from '../views/view-snapshot.ts';
 import type { SessionLimits } from './limits.ts';
 import type { ResponseChunks } from './execute-request.ts';
 

@@ -12,19 +12,19 @@ import { socketGuard, type ConnectionGuard } from '../../platform/connection-gua
 import type { Counter } from '../../platform/metrics.ts';
 import { SUBPROTOCOL } from '../../protocol/client-frame.ts';
 import { BROKER_PARAMETER, KAFKA_SUBPROTOCOL } from '../../protocol/kafka/web-socket-constants.ts';
-import { AddressLimits, type AddressLimitsOptions } from '../address-limits.ts';
-import { mayConnect } from '../allowed-origins.ts';
-import { challengesOf, principalOf } from '../authenticate-http-request.ts';
-import type { RejectionLog } from '../rejection-log.ts';
-import type { ResponseMemory } from '../response-memory.ts';
-import { StartPacer } from '../start-pacer.ts';
+import { AddressLimits, type AddressLimitsOptions } from '../access/address-limits.ts';
+import { mayConnect } from '../access/allowed-origins.ts';
+import { challengesOf, principalOf } from '../access/authenticate-http-request.ts';
+import type { RejectionLog } from '../access/rejection-log.ts';
+import type { ResponseMemory } from '../memory/response-memory.ts';
+import { StartPacer } from '../reading/start-pacer.ts';
 import { Allowance, SUBSCRIPTIONS_OF_ALL_MAX } from './limits.ts';
 import { Session, type SessionModules } from './session.ts';
-import { FanOut } from './fan-out.ts';
-import { SharedViews, type ViewSource } from '../shared-views.ts';
-import { withStreamViews } from '../stream-views.ts';
+import { FanOut } from '../reading/fan-out.ts';
+import { SharedViews, type ViewSource } from '../views/shared-views.ts';
+import { withStreamViews } from '../views/stream-views.ts';
 import type { StreamService } from '../../features/streams/durable-streams-interface.ts';
-import { PendingLogins, pendingLoginsWithin } from '../pending-logins.ts';
+import { PendingLogins, pendingLoginsWithin } from '../access/pending-logins.ts';
 import {
   type AcceptJsonSocket,
   JSON_SUBPROTOCOL,
@@ -35,7 +35,7 @@ import {
 import type { ClientSession, ListenerContext } from './client-session.ts';
 import { type PingedClient, PingMonitor } from './ping-monitor.ts';
 import { ServerConnection } from './server-connection.ts';
-import type { WsConnection } from './ws-connection.ts';
+import type { WsConnection } from '../../websocket/ws-connection.ts';
 
 export interface GatewayLimits extends AddressLimitsOptions {
   readonly connectionsMax: number;

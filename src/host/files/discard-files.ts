@@ -9,7 +9,7 @@ import {
   TEMPORARY_SUFFIX,
 } from '../../storage/disk/checksummed-binary-file.ts';
 import { RESERVE } from '../../storage/disk/reserved-space.ts';
-import { SPILL } from '../../storage/disk/spill-file.ts';
+import { SPILL } from '../../storage/directory-format.ts';
 import { holdsEvents } from '../../storage/event-files.ts';
 import { JOURNAL_FILES } from '../../storage/journal/bounds-file.ts';
 import { JOURNAL } from '../../storage/journal/journal.ts';

@@ -36,7 +36,7 @@ export interface PassModules {
   readonly clock: Clock;
   readonly hash: KeyedHash;
   readonly rate: CompactionThrottle;
-  /** The cluster's time, and the age of a date (cluster/cluster-time.ts). */
+  /** The cluster's time, and the age of a date (cluster/time/cluster-time.ts). */
   readonly time: { now(): number; readonly ageOf: (dateMs: number) => number };
   /** Returns false when the pass must stop. */
   readonly shouldContinue: () => boolean;

@@ -1,7 +1,7 @@
 // Goal: pages that search a backlog keep nobody else waiting. Method: a simulated broker without a
 // key cache. A turn of its event loop takes 10 ms, as it does when it filters a full read.
 import { afterEach, expect, it, vi } from 'vitest';
-import { SubscriptionReads } from '../../../src/gateway/ws/subscription-reads.ts';
+import { SubscriptionReads } from '../../../src/gateway/reading/subscription-reads.ts';
 import { Subscriptions } from '../../../src/gateway/ws/subscriptions.ts';
 import { FeedWorld, TOPIC } from '../../support/feed-world.ts';
 import { keyedBatchOf } from '../../support/sim-broker.ts';

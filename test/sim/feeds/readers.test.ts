@@ -1,8 +1,8 @@
 // Goal: a reader that wants only some keys costs nothing for the others, or while it is idle, and
 // still learns promptly what concerns it. Method: simulated brokers, and counts of their work.
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { TURN_STEPS_MAX } from '../../../src/gateway/start-pacer.ts';
-import { SubscriptionReads } from '../../../src/gateway/ws/subscription-reads.ts';
+import { TURN_STEPS_MAX } from '../../../src/gateway/reading/start-pacer.ts';
+import { SubscriptionReads } from '../../../src/gateway/reading/subscription-reads.ts';
 import { nodeId } from '../../../src/model/ids.ts';
 import { hostOf } from '../../../src/sim/sim-cluster.ts';
 import { FeedWorld, KINDS, TOPIC, type Feed } from '../../support/feed-world.ts';

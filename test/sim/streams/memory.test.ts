@@ -2,7 +2,7 @@
 // Method: the gateway's reader on a simulated broker, with a budget that the test fills and frees.
 import { expect, test } from 'vitest';
 import { openBudgeted } from '../../../src/gateway/http/streams/budgeted-reader.ts';
-import { ResponseMemory } from '../../../src/gateway/response-memory.ts';
+import { ResponseMemory } from '../../../src/gateway/memory/response-memory.ts';
 import { bytesOf, TEXT, textOf, withStreams } from '../../support/stream-world.ts';
 import { ManualClock } from '../../unit/gateway/recording-connection.ts';
 

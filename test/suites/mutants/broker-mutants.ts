@@ -478,7 +478,7 @@ export const BROKER_MUTANTS: Mutants = {
     faults: ['skipped-record'],
     edits: [
       {
-        file: 'gateway/ws/read-position.ts',
+        file: 'gateway/reading/read-position.ts',
         search: 'topicId: this.topicId,',
         replace: '',
       },

@@ -6,9 +6,9 @@ import { randomBytes } from 'node:crypto';
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { FrameAssembler, frameHeader } from '../../../src/base/frame-assembler.ts';
-import { FrameBudget, type BudgetHolder } from '../../../src/base/frame-budget.ts';
-import { FrameWatch, PROGRESS_BYTES_MIN } from '../../../src/base/frame-watch.ts';
-import { SpillFile } from '../../../src/storage/disk/spill-file.ts';
+import { FrameBudget, type BudgetHolder } from '../../../src/gateway/memory/frame-budget.ts';
+import { FrameWatch, PROGRESS_BYTES_MIN } from '../../../src/gateway/memory/frame-watch.ts';
+import { SpillFile } from '../../../src/gateway/memory/spill-file.ts';
 import { simulatedWorld, sleep } from '../../support/worlds.ts';
 import { ManualClock } from '../gateway/recording-connection.ts';
 

@@ -38,7 +38,7 @@ import {
   writeRunningDev,
 } from '../../../src/cli/dev/discovery-file.ts';
 import { parseBrokerConfig } from '../../../src/config/broker-config.ts';
-import { mayConnect } from '../../../src/gateway/allowed-origins.ts';
+import { mayConnect } from '../../../src/gateway/access/allowed-origins.ts';
 import { writeBrokerConfig } from '../../../src/cli/dev/broker-settings.ts';
 
 let directory: string;

@@ -3,8 +3,8 @@
 // Method: one to seven `ClusterTime`s, without brokers, go through seeded histories of clock steps,
 // pauses, sleeps, restarts, slow links and outages. `TIME_SEEDS=5000` runs more of them.
 import { expect, test } from 'vitest';
-import { ClusterTime, type TimeReport } from '../../../src/cluster/cluster-time.ts';
-import { ClockJumps } from '../../../src/cluster/replicas/clock-jumps.ts';
+import { ClusterTime, type TimeReport } from '../../../src/cluster/time/cluster-time.ts';
+import { ClockJumps } from '../../../src/cluster/time/clock-jumps.ts';
 import { nodeId } from '../../../src/model/ids.ts';
 import type { Clock } from '../../../src/platform/clock.ts';
 import { EPOCH_MS } from '../../../src/sim/sim-clock.ts';

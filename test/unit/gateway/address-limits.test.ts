@@ -1,7 +1,7 @@
 // Goal: one address cannot use up all connections of a listener, and other addresses are
 // unaffected. Method: idle connections and a manual clock.
 import { describe, expect, it } from 'vitest';
-import { AddressLimits } from '../../../src/gateway/address-limits.ts';
+import { AddressLimits } from '../../../src/gateway/access/address-limits.ts';
 import { byAddress } from '../../../src/gateway/kafka/advertised-brokers.ts';
 import { KafkaSessions } from '../../../src/gateway/kafka/kafka-sessions.ts';
 import { recordingLogger, silentMeter } from './broker.ts';

@@ -5,7 +5,7 @@ import { Socket } from 'node:net';
 import { expect, it } from 'vitest';
 import { BodyReader } from '../../../src/gateway/http/request-handling/body-reader.ts';
 import type { HttpError } from '../../../src/gateway/http/response-builders.ts';
-import { listenerMemory } from '../../../src/gateway/listener-memory.ts';
+import { listenerMemory } from '../../../src/gateway/memory/listener-memory.ts';
 import { ManualClock, settle } from './recording-connection.ts';
 
 it('reads all chunks of a body that arrived early, for example during the login', async () => {

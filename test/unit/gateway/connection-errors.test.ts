@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { describe, expect, it, vi } from 'vitest';
 import { systemClock } from '../../../src/client/system-clock.ts';
-import { FrameBudget } from '../../../src/base/frame-budget.ts';
+import { FrameBudget } from '../../../src/gateway/memory/frame-budget.ts';
 import { startHttpGateway, type HttpGatewayOptions } from '../../../src/gateway/http/server.ts';
 import { KafkaSessions } from '../../../src/gateway/kafka/kafka-sessions.ts';
 import { KafkaWebSocketClients } from '../../../src/gateway/kafka/kafka-web-socket-clients.ts';

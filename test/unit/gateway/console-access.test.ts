@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import { listMoves, setBrokerState } from '../../../src/broker/admin-operation-registry.ts';
 import type { BrokerApi } from '../../../src/api/broker-api.ts';
-import { brokerFor } from '../../../src/gateway/console-access.ts';
+import { brokerFor } from '../../../src/gateway/access/console-access.ts';
 import { Session } from '../../../src/gateway/ws/session.ts';
 import { nodeId } from '../../../src/model/ids.ts';
 import { encodeRequest } from '../../../src/protocol/client-frame.ts';

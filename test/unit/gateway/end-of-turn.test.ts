@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { atEndOfTurn } from '../../../src/gateway/ws/end-of-turn.ts';
+import { atEndOfTurn } from '../../../src/websocket/end-of-turn.ts';
 
 it("runs work although the application's test has faked the timers", async () => {
   vi.useFakeTimers();

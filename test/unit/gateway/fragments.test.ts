@@ -3,7 +3,7 @@
 // Method: a buffer is split into random chunks, using fixed seeds. Some chunks are dropped or
 // replaced by copies, so that not all of them are adjacent.
 import { expect, test } from 'vitest';
-import { toFragments } from '../../../src/gateway/ws/ws-connection.ts';
+import { toFragments } from '../../../src/websocket/ws-connection.ts';
 import { coalesce } from '../../../src/transport/coalesce-chunks.ts';
 import { SimRandom } from '../../../src/sim/sim-random.ts';
 

@@ -7,7 +7,7 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
 import { systemClock } from '../../../src/client/system-clock.ts';
 import { startHttpGateway, type HttpGateway } from '../../../src/gateway/http/server.ts';
-import { challengesOf } from '../../../src/gateway/authenticate-http-request.ts';
+import { challengesOf } from '../../../src/gateway/access/authenticate-http-request.ts';
 import type { KafkaOverWebSocket } from '../../../src/gateway/ws/web-socket-gateway.ts';
 import { BrokerError } from '../../../src/model/errors.ts';
 import type { Principal } from '../../../src/model/principal.ts';

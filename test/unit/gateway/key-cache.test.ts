@@ -5,7 +5,7 @@ import { promisify } from 'node:util';
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { FetchRequest } from '../../../src/api/broker-api.ts';
-import { FanOut } from '../../../src/gateway/ws/fan-out.ts';
+import { FanOut } from '../../../src/gateway/reading/fan-out.ts';
 import { recordsCountAt } from '../../../src/record/batch-header.ts';
 import { open, read, setUp } from './filtered-reads.ts';
 import { endOf } from './log-broker.ts';

@@ -4,7 +4,7 @@ import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { FetchRequest } from '../../../src/api/broker-api.ts';
 import { KeyIndex } from '../../../src/gateway/key-filters/key-index.ts';
-import { FanOut } from '../../../src/gateway/ws/fan-out.ts';
+import { FanOut } from '../../../src/gateway/reading/fan-out.ts';
 import { term } from '../../../src/model/ids.ts';
 import { keysIn } from '../../../src/record/key-filter.ts';
 import { keyedBatchOf } from '../../support/sim-broker.ts';

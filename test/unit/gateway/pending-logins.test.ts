@@ -6,7 +6,7 @@ import { WebSocket } from 'ws';
 import { connect } from '../../../src/client/connection/node-connection.ts';
 import { systemClock } from '../../../src/client/system-clock.ts';
 import { startHttpGateway, type HttpGateway } from '../../../src/gateway/http/server.ts';
-import { PendingLogins } from '../../../src/gateway/pending-logins.ts';
+import { PendingLogins } from '../../../src/gateway/access/pending-logins.ts';
 import { encodeRequest } from '../../../src/protocol/client-frame.ts';
 import { authenticationOf } from '../../support/known-clients.ts';
 import { brokerWith, recordingLogger, silentMeter } from './broker.ts';

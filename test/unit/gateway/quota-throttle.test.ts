@@ -1,7 +1,7 @@
 // Goal: responses to a client that exceeds its quota are delayed, but never dropped.
 // Method: a quota of 1,000 bytes per second, and a manual clock.
 import { beforeEach, expect, it } from 'vitest';
-import { QuotaThrottle } from '../../../src/gateway/quota-throttle.ts';
+import { QuotaThrottle } from '../../../src/gateway/access/quota-throttle.ts';
 import { anonymous } from '../../../src/model/principal.ts';
 import { byteQuota } from './byte-quota.ts';
 import { ManualClock } from './recording-connection.ts';

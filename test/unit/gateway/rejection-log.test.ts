@@ -5,7 +5,7 @@ import { afterEach, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
 import { systemClock } from '../../../src/client/system-clock.ts';
 import { startHttpGateway, type HttpGateway } from '../../../src/gateway/http/server.ts';
-import { RejectionLog } from '../../../src/gateway/rejection-log.ts';
+import { RejectionLog } from '../../../src/gateway/access/rejection-log.ts';
 import { brokerWith, recordingLogger, silentMeter } from './broker.ts';
 import { ManualClock } from './recording-connection.ts';
 

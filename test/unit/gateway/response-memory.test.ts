@@ -2,9 +2,12 @@
 // Method: fake reads of whole batches, in virtual time.
 import { expect, test } from 'vitest';
 import type { FetchRequest } from '../../../src/api/broker-api.ts';
-import { listenerMemory, observeListenerMemory } from '../../../src/gateway/listener-memory.ts';
+import {
+  listenerMemory,
+  observeListenerMemory,
+} from '../../../src/gateway/memory/listener-memory.ts';
 import { divideMemory, MEMORY_BYTES_LEAST } from '../../../src/config/memory-shares.ts';
-import type { Read } from '../../../src/gateway/response-memory.ts';
+import type { Read } from '../../../src/gateway/memory/response-memory.ts';
 import { BudgetedFetches } from '../../../src/gateway/ws/budgeted-fetches.ts';
 import { SILENT_LOGGER } from '../../../src/platform/logger.ts';
 import { simulatedWorld, sleep } from '../../support/worlds.ts';

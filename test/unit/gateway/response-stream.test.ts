@@ -4,7 +4,7 @@ import { EventEmitter } from 'node:events';
 import type { ServerResponse } from 'node:http';
 import { expect, test } from 'vitest';
 import { ResponseStream } from '../../../src/gateway/http/request-handling/response-stream.ts';
-import { ResponseMemory } from '../../../src/gateway/response-memory.ts';
+import { ResponseMemory } from '../../../src/gateway/memory/response-memory.ts';
 import { simulatedWorld } from '../../support/worlds.ts';
 
 const LIMITS = { bytesMax: 8000, reserveBytes: 4000, sliceBytes: 512 };

@@ -2,7 +2,11 @@
 // Method: fetches that the test completes, on a manual clock.
 import { expect, it } from 'vitest';
 import type { FetchRequest } from '../../../src/api/broker-api.ts';
-import { PARTITION_BYTES_MAX, SearchQueue, STALL_MS } from '../../../src/gateway/search-queue.ts';
+import {
+  PARTITION_BYTES_MAX,
+  SearchQueue,
+  STALL_MS,
+} from '../../../src/gateway/reading/search-queue.ts';
 import { DeliveryQueue } from '../../../src/platform/delivery-queue.ts';
 import { ManualClock } from './recording-connection.ts';
 

@@ -2,12 +2,12 @@
 // Method: queues on the simulated network, with a spill file on a simulated disk, in virtual time.
 import * as fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
-import { ResponseMemory } from '../../../src/gateway/response-memory.ts';
-import { SendQueue } from '../../../src/gateway/send-queue.ts';
+import { ResponseMemory } from '../../../src/gateway/memory/response-memory.ts';
+import { SendQueue } from '../../../src/gateway/memory/send-queue.ts';
 import { SESSION_LIMITS } from '../../../src/gateway/ws/limits.ts';
 import { SILENT_LOGGER } from '../../../src/platform/logger.ts';
 import type { Connection } from '../../../src/platform/network.ts';
-import { SpillFile } from '../../../src/storage/disk/spill-file.ts';
+import { SpillFile } from '../../../src/gateway/memory/spill-file.ts';
 import { simulatedWorld, sleep } from '../../support/worlds.ts';
 
 const LIMITS = { bytesMax: 8000, reserveBytes: 4000, sliceBytes: 512 };

@@ -13,7 +13,7 @@ import {
 import type { ListenerContext } from '../../../src/gateway/ws/client-session.ts';
 import { SLICE_PUSHES } from '../../../src/platform/delivery-queue.ts';
 import { ServerConnection } from '../../../src/gateway/ws/server-connection.ts';
-import { WsConnection } from '../../../src/gateway/ws/ws-connection.ts';
+import { WsConnection } from '../../../src/websocket/ws-connection.ts';
 import { SUBPROTOCOL } from '../../../src/protocol/client-frame.ts';
 import { brokerWith, recordingLogger } from './broker.ts';
 import { ManualClock, settle } from './recording-connection.ts';

@@ -1,11 +1,11 @@
 /** The dependencies of a session under test, including a fake broker. */
 import type { BrokerApi } from '../../../src/api/broker-api.ts';
 import { Allowance, SESSION_LIMITS, type SessionLimits } from '../../../src/gateway/ws/limits.ts';
-import { ByteBudget } from '../../../src/gateway/byte-budget.ts';
+import { ByteBudget } from '../../../src/gateway/memory/byte-budget.ts';
 import type { SessionModules } from '../../../src/gateway/ws/session.ts';
 import { createSessionMeter } from '../../../src/gateway/ws/session-metrics.ts';
-import { FanOut } from '../../../src/gateway/ws/fan-out.ts';
-import { PendingLogins } from '../../../src/gateway/pending-logins.ts';
+import { FanOut } from '../../../src/gateway/reading/fan-out.ts';
+import { PendingLogins } from '../../../src/gateway/access/pending-logins.ts';
 import type { Clock } from '../../../src/platform/clock.ts';
 import type { Logger } from '../../../src/platform/logger.ts';
 import { silentMeter } from './broker.ts';

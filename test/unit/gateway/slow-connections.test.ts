@@ -5,8 +5,8 @@ import { connect, type Socket } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
 import { systemClock } from '../../../src/client/system-clock.ts';
 import { startHttpGateway, type HttpGateway } from '../../../src/gateway/http/server.ts';
-import { ResponseMemory } from '../../../src/gateway/response-memory.ts';
-import { SendQueue } from '../../../src/gateway/send-queue.ts';
+import { ResponseMemory } from '../../../src/gateway/memory/response-memory.ts';
+import { SendQueue } from '../../../src/gateway/memory/send-queue.ts';
 import { SESSION_LIMITS } from '../../../src/gateway/ws/limits.ts';
 import type { Clock } from '../../../src/platform/clock.ts';
 import {

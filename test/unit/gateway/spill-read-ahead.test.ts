@@ -2,8 +2,8 @@
 // Method: a spill file on a simulated disk, whose reads are recorded, in virtual time.
 import { randomBytes } from 'node:crypto';
 import { expect, test, vi } from 'vitest';
-import { SpillReadAhead } from '../../../src/gateway/spill-read-ahead.ts';
-import { SpillFile } from '../../../src/storage/disk/spill-file.ts';
+import { SpillReadAhead } from '../../../src/gateway/memory/spill-read-ahead.ts';
+import { SpillFile } from '../../../src/gateway/memory/spill-file.ts';
 import { simulatedWorld, sleep } from '../../support/worlds.ts';
 
 const SLICE_BYTES = 100;

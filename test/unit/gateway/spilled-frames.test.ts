@@ -12,7 +12,7 @@ import { decodeServerFrame, encodeRequest } from '../../../src/protocol/client-f
 import * as kafka from '../../../src/protocol/kafka/frames.ts';
 import { iterateRecords } from '../../../src/record/iterate-records.ts';
 import { RawKafkaClient } from '../../../src/sim/raw-kafka-client.ts';
-import { SpillFile } from '../../../src/storage/disk/spill-file.ts';
+import { SpillFile } from '../../../src/gateway/memory/spill-file.ts';
 import { startCluster, type TestCluster } from '../../../src/testing/index.ts';
 import { TcpNetwork } from '../../../src/transport/tcp-network.ts';
 import { eventually } from '../../support/eventually.ts';

@@ -1,6 +1,10 @@
 // Goal: the pacer runs every step in order, and few in one turn. Method: a clock with manual turns.
 import { expect, it } from 'vitest';
-import { BACKLOG_BYTES_MAX, StartPacer, TURN_STEPS_MAX } from '../../../src/gateway/start-pacer.ts';
+import {
+  BACKLOG_BYTES_MAX,
+  StartPacer,
+  TURN_STEPS_MAX,
+} from '../../../src/gateway/reading/start-pacer.ts';
 import { ManualClock, settle } from './recording-connection.ts';
 
 it.each([

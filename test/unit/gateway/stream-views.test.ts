@@ -5,8 +5,8 @@ import type {
   ListStreamsRequest,
   StreamService,
 } from '../../../src/features/streams/durable-streams-interface.ts';
-import type { Viewer, ViewSource } from '../../../src/gateway/shared-views.ts';
-import { withStreamViews } from '../../../src/gateway/stream-views.ts';
+import type { Viewer, ViewSource } from '../../../src/gateway/views/shared-views.ts';
+import { withStreamViews } from '../../../src/gateway/views/stream-views.ts';
 import type { Principal } from '../../../src/model/principal.ts';
 
 const service = {

@@ -3,8 +3,8 @@
 // Method: real sessions against a fake broker that delays fetches, with a manual clock.
 import { expect, test } from 'vitest';
 import type { FetchRequest } from '../../../src/api/broker-api.ts';
-import { ResponseMemory } from '../../../src/gateway/response-memory.ts';
-import { FanOut } from '../../../src/gateway/ws/fan-out.ts';
+import { ResponseMemory } from '../../../src/gateway/memory/response-memory.ts';
+import { FanOut } from '../../../src/gateway/reading/fan-out.ts';
 import { Session } from '../../../src/gateway/ws/session.ts';
 import { encodeRequest } from '../../../src/protocol/client-frame.ts';
 import { sleep } from '../../support/worlds.ts';

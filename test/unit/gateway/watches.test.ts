@@ -4,7 +4,7 @@
 import { beforeEach, expect, it } from 'vitest';
 import { applyChange, type Json, type JsonChange } from '../../../src/base/json-diff.ts';
 import type { ClientQuotas } from '../../../src/broker/access-control/quotas/client-quotas.ts';
-import { SharedViews } from '../../../src/gateway/shared-views.ts';
+import { SharedViews } from '../../../src/gateway/views/shared-views.ts';
 import { Session } from '../../../src/gateway/ws/session.ts';
 import { BrokerError } from '../../../src/model/errors.ts';
 import { encodeRequest, type Request } from '../../../src/protocol/client-frame.ts';

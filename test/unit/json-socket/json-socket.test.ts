@@ -2,13 +2,13 @@
 // clients, and every mistake gets one sentence. Method: real sockets to an in-process cluster.
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { WebSocket } from 'ws';
-import { listenerMemory } from '../../../src/gateway/listener-memory.ts';
+import { listenerMemory } from '../../../src/gateway/memory/listener-memory.ts';
 import { NodeClock } from '../../../src/nodejs/node-clock.ts';
 import { groupHistory } from '../../../src/broker/admin-operations/describe-group-history.ts';
 import { RecordWorker } from '../../../src/client/consumer/record-worker.ts';
 import { CompressionTypes } from '../../../src/client/kafkajs-enums.ts';
 import { PartitionQueue } from '../../../src/client/producer/partition-queue.ts';
-import { FanOut } from '../../../src/gateway/ws/fan-out.ts';
+import { FanOut } from '../../../src/gateway/reading/fan-out.ts';
 import { JsonSocket } from '../../../src/json-socket/json-socket.ts';
 import type { Authentication } from '../../../src/model/sasl-authentication-interfaces.ts';
 import { startCluster, type TestCluster } from '../../../src/testing/index.ts';

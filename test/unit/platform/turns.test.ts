@@ -6,7 +6,7 @@ import * as https from 'node:https';
 import * as net from 'node:net';
 import * as tls from 'node:tls';
 import { expect, it } from 'vitest';
-import { ClusterClock } from '../../../src/cluster/cluster-clock.ts';
+import { ClusterClock } from '../../../src/cluster/time/cluster-clock.ts';
 import { NodeClock } from '../../../src/nodejs/node-clock.ts';
 import { Turns } from '../../../src/platform/turns.ts';
 import { ManualClock } from '../gateway/recording-connection.ts';

@@ -2,7 +2,7 @@
 // Method: a simulated disk in virtual time.
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { type Extent, SpillFile } from '../../../src/storage/disk/spill-file.ts';
+import { type Extent, SpillFile } from '../../../src/gateway/memory/spill-file.ts';
 import { simulatedWorld, sleep } from '../../support/worlds.ts';
 
 const MIB = 2 ** 20;

@@ -5,7 +5,7 @@ import { connect, createServer, type Server, type Socket } from 'node:net';
 import { connect as connectTls, createServer as createTlsServer } from 'node:tls';
 import { afterEach, expect, it } from 'vitest';
 import type { WebSocket } from 'ws';
-import { WsConnection } from '../../../src/gateway/ws/ws-connection.ts';
+import { WsConnection } from '../../../src/websocket/ws-connection.ts';
 import { TcpConnection } from '../../../src/transport/tcp-connection.ts';
 import { TestAuthority } from '../../support/certificates.ts';
 import { eventually } from '../../support/eventually.ts';

@@ -6,7 +6,7 @@ import { once } from 'node:events';
 import { afterEach, describe, expect, it } from 'vitest';
 import { frameHeader } from '../../../src/base/frame-assembler.ts';
 import { systemClock } from '../../../src/client/system-clock.ts';
-import { FrameBudget } from '../../../src/base/frame-budget.ts';
+import { FrameBudget } from '../../../src/gateway/memory/frame-budget.ts';
 import { NodeClock } from '../../../src/nodejs/node-clock.ts';
 import type { Address, Listener } from '../../../src/platform/network.ts';
 import { TcpNetwork, type TcpNetworkOptions } from '../../../src/transport/tcp-network.ts';

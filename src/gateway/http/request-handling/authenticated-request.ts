@@ -8,7 +8,7 @@ import type { WriteOrigin } from '../../../api/broker-api.ts';
 import type { Principal } from '../../../model/principal.ts';
 import type { Timer } from '../../../platform/clock.ts';
 import type { ConnectionGuard } from '../../../platform/connection-guard.ts';
-import type { ResponseMemory } from '../../response-memory.ts';
+import type { ResponseMemory } from '../../memory/response-memory.ts';
 import type { ListenerContext } from '../../ws/client-session.ts';
 import type { HttpHeaders } from '../response-builders.ts';
 import { browserHeaders, CACHE_CONTROL } from './browser-policy.ts';

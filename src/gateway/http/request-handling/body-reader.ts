@@ -6,9 +6,9 @@
  * Otherwise, slow uploads could use all of the limit, and no request could proceed.
  */
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { PROGRESS_BYTES_MIN } from '../../../base/frame-watch.ts';
+import { PROGRESS_BYTES_MIN } from '../../memory/frame-watch.ts';
 import type { Clock, Timer } from '../../../platform/clock.ts';
-import type { ListenerMemory } from '../../listener-memory.ts';
+import type { ListenerMemory } from '../../memory/listener-memory.ts';
 import { HttpError } from '../response-builders.ts';
 
 export interface BodyLimits {

@@ -6,9 +6,9 @@
  * response from these APIs as a page or as a script.
  */
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
-import { mayConnect, type HostPolicy } from '../../allowed-origins.ts';
-import type { RejectionLog } from '../../rejection-log.ts';
-import { isTrustedPage } from '../../authenticate-http-request.ts';
+import { mayConnect, type HostPolicy } from '../../access/allowed-origins.ts';
+import type { RejectionLog } from '../../access/rejection-log.ts';
+import { isTrustedPage } from '../../access/authenticate-http-request.ts';
 import { HttpError, type HttpHeaders } from '../response-builders.ts';
 
 export const CACHE_CONTROL = 'private, no-cache, no-store';

@@ -5,9 +5,9 @@ import { takenBytesOf, type WritingSocket } from '../../../base/socket-write-pro
 import { copyIfSmallView } from '../../../base/bytes.ts';
 import type { Clock } from '../../../platform/clock.ts';
 import { Condition } from '../../../platform/timers.ts';
-import type { ResponseMemory } from '../../response-memory.ts';
-import { type OutboxLimits, type OutgoingConnection, SendQueue } from '../../send-queue.ts';
-import { TlsBuffer } from '../../tls-buffer.ts';
+import type { ResponseMemory } from '../../memory/response-memory.ts';
+import { type OutboxLimits, type OutgoingConnection, SendQueue } from '../../memory/send-queue.ts';
+import { TlsBuffer } from '../../memory/tls-buffer.ts';
 
 /** A keep-alive socket keeps its buffer from one response to the next. */
 const TLS_BUFFERS = new WeakMap<Socket, TlsBuffer>();

@@ -4,7 +4,7 @@ import type {
   StreamPage,
   StreamReader,
 } from '../../../features/streams/durable-streams-interface.ts';
-import type { ResponseMemory } from '../../response-memory.ts';
+import type { ResponseMemory } from '../../memory/response-memory.ts';
 
 export interface BudgetedCall {
   readonly memory: ResponseMemory;

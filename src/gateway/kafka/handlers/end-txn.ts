@@ -4,7 +4,7 @@
  */
 import type { TransactionalProducer } from '../../../api/transaction/requests.ts';
 import { BrokerError } from '../../../model/errors.ts';
-import { CLOSE } from '../../websocket-close-codes.ts';
+import { CLOSE } from '../../../protocol/websocket-close-codes.ts';
 import { Disconnect, type CallContext, type Handler } from '../handler-types.ts';
 import { NO_ERROR } from '../error-codes.ts';
 import type { Hold } from '../retried-requests.ts';

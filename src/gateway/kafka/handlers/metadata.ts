@@ -9,7 +9,7 @@ import { BrokerError, ERRORS } from '../../../model/errors.ts';
 import { type NodeId, type Uuid } from '../../../model/ids.ts';
 import { isOwnTopic } from '../../../model/topic-partition.ts';
 import type { RequestBody, ResponseDraft } from '../../../protocol/kafka/api-registry.ts';
-import { CLOSE } from '../../websocket-close-codes.ts';
+import { CLOSE } from '../../../protocol/websocket-close-codes.ts';
 import { operationsOn } from '../authorized-operations.ts';
 import {
   clusterOf,

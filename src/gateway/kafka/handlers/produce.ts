@@ -18,7 +18,7 @@ import {
   producerIdAt,
 } from '../../../record/batch-header.ts';
 import { isInTransaction } from '../../../record/transaction-marker.ts';
-import { CLOSE } from '../../websocket-close-codes.ts';
+import { CLOSE } from '../../../protocol/websocket-close-codes.ts';
 import { Disconnect, type CallContext, type Handler } from '../handler-types.ts';
 import { NO_ERROR, kafkaError } from '../error-codes.ts';
 import { LeaderHints } from '../leader-hints.ts';

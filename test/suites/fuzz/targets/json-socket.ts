@@ -1,6 +1,6 @@
 /** Fuzzes the URLs and frames of JSON sockets. */
 import { HttpError } from '../../../../src/gateway/http/response-builders.ts';
-import { CLOSE } from '../../../../src/gateway/websocket-close-codes.ts';
+import { CLOSE } from '../../../../src/protocol/websocket-close-codes.ts';
 import { errorFrame, failureOf } from '../../../../src/json-socket/failure.ts';
 import {
   FrameError,

@@ -2,7 +2,7 @@
 import type { IncomingMessage } from 'node:http';
 import type { BrokerApi } from '../../../../src/api/broker-api.ts';
 import { FrameTooLong } from '../../../../src/base/frame-assembler.ts';
-import { principalOf } from '../../../../src/gateway/authenticate-http-request.ts';
+import { principalOf } from '../../../../src/gateway/access/authenticate-http-request.ts';
 import { Session } from '../../../../src/gateway/ws/session.ts';
 import type { Authentication } from '../../../../src/model/sasl-authentication-interfaces.ts';
 import { BrokerError } from '../../../../src/model/errors.ts';

@@ -22,7 +22,7 @@ import {
 } from '../../../../src/config/broker-config.ts';
 import { httpFailure } from '../../../../src/gateway/http/response-builders.ts';
 import { findRoute } from '../../../../src/gateway/http/monitoring-routes.ts';
-import { isHostAllowed, mayConnect } from '../../../../src/gateway/allowed-origins.ts';
+import { isHostAllowed, mayConnect } from '../../../../src/gateway/access/allowed-origins.ts';
 import { checkTopicConfigs } from '../../../../src/metadata/topic-configs.ts';
 import { BrokerError } from '../../../../src/model/errors.ts';
 import { brokerWith } from '../../../unit/gateway/broker.ts';

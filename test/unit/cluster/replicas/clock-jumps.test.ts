@@ -2,7 +2,7 @@
 // skipped time until the broker has run for one more day.
 // Method: a manual clock, and a simulated disk that keeps its contents across broker restarts.
 import { expect, test } from 'vitest';
-import { ageBy, CLOCK_FILE, ClockJumps } from '../../../../src/cluster/replicas/clock-jumps.ts';
+import { ageBy, CLOCK_FILE, ClockJumps } from '../../../../src/cluster/time/clock-jumps.ts';
 import { SimDisk } from '../../../../src/sim/sim-disk.ts';
 import { SILENT } from '../../../support/log-entries.ts';
 import { settle } from '../../../support/settle.ts';

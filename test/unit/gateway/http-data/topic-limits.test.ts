@@ -2,7 +2,7 @@
 // Method: each test starts its own listener on a real broker, with a clock that it can advance.
 import { once } from 'node:events';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
-import { listenerMemory } from '../../../../src/gateway/listener-memory.ts';
+import { listenerMemory } from '../../../../src/gateway/memory/listener-memory.ts';
 import { WebSocket } from 'ws';
 import type { ClientQuotas } from '../../../../src/broker/access-control/quotas/client-quotas.ts';
 import { WaitingWrites, type Steps } from '../../../../src/cluster/replicas/waiting-writes.ts';

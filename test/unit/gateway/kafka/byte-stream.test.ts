@@ -2,7 +2,7 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { frameHeader } from '../../../../src/base/frame-assembler.ts';
-import { FrameBudget } from '../../../../src/base/frame-budget.ts';
+import { FrameBudget } from '../../../../src/gateway/memory/frame-budget.ts';
 import { ByteStream } from '../../../../src/gateway/kafka/byte-stream.ts';
 import { MESSAGE_BYTES_MAX } from '../../../../src/protocol/kafka/web-socket-constants.ts';
 import { ConnectionGuard } from '../../../../src/platform/connection-guard.ts';

@@ -7,9 +7,9 @@ import type { ReadOutcome, ReadRequest } from '../../../../src/cluster/local-bro
 import {
   ConnectionMemory,
   type FetchReservation,
-} from '../../../../src/gateway/kafka/fetch-memory-limit.ts';
+} from '../../../../src/gateway/kafka/connection-memory.ts';
 import { KAFKA_LIMITS } from '../../../../src/gateway/kafka/limits.ts';
-import { ResponseMemory } from '../../../../src/gateway/response-memory.ts';
+import { ResponseMemory } from '../../../../src/gateway/memory/response-memory.ts';
 import { batchOf, fetchResult } from '../broker.ts';
 import { ManualClock, settle } from '../recording-connection.ts';
 import { localBroker, SessionWorld } from './session-world.ts';

@@ -2,7 +2,7 @@
 // unreachable, the broker that accepted the connection serves the client. A client that disconnects
 // or stops reading does not tie up resources.
 // Method: fake connections and a manual clock.
-import { FrameBudget } from '../../../../src/base/frame-budget.ts';
+import { FrameBudget } from '../../../../src/gateway/memory/frame-budget.ts';
 import { expect, test } from 'vitest';
 import { ByteWriter } from '../../../../src/base/byte-writer.ts';
 import { frameHeader } from '../../../../src/base/frame-assembler.ts';

@@ -1,7 +1,7 @@
 /** A Kafka session under test, with a fake broker and a client that sends and receives frames. */
 import type { LocalBroker, OwnReplicas } from '../../../../src/cluster/local-broker.ts';
 import { MissingTopicLog } from '../../../../src/cluster/missing-topic-log.ts';
-import { ResponseMemory } from '../../../../src/gateway/response-memory.ts';
+import { ResponseMemory } from '../../../../src/gateway/memory/response-memory.ts';
 import { byAddress } from '../../../../src/gateway/kafka/advertised-brokers.ts';
 import { FetchSessions } from '../../../../src/gateway/kafka/fetch-session-cache.ts';
 import { LateRequests } from '../../../../src/gateway/kafka/late-requests.ts';
@@ -9,10 +9,10 @@ import { KAFKA_LIMITS, type KafkaLimits } from '../../../../src/gateway/kafka/li
 import { createKafkaMeter } from '../../../../src/gateway/kafka/listener-metrics.ts';
 import { KafkaSession } from '../../../../src/gateway/kafka/session.ts';
 import { ShareSessions } from '../../../../src/gateway/kafka/share-sessions.ts';
-import { ByteBudget } from '../../../../src/gateway/byte-budget.ts';
-import { RejectionLog } from '../../../../src/gateway/rejection-log.ts';
-import { SharedFetches } from '../../../../src/gateway/shared-fetches.ts';
-import { PendingLogins } from '../../../../src/gateway/pending-logins.ts';
+import { ByteBudget } from '../../../../src/gateway/memory/byte-budget.ts';
+import { RejectionLog } from '../../../../src/gateway/access/rejection-log.ts';
+import { SharedFetches } from '../../../../src/gateway/reading/shared-fetches.ts';
+import { PendingLogins } from '../../../../src/gateway/access/pending-logins.ts';
 import type { Authentication } from '../../../../src/model/sasl-authentication-interfaces.ts';
 import type { Connectivity } from '../../../../src/cluster/leaders/connectivity.ts';
 import { BrokerError } from '../../../../src/model/errors.ts';
