@@ -1,6 +1,6 @@
 import { isThrottled } from '../model/quota-error.ts';
 
-/** One retry is usually enough. An older broker needs one for every 10 s of throttle time. */
+/** One retry is enough, unless other connections use up the same quota. */
 const ATTEMPTS_MAX = 30;
 
 /**

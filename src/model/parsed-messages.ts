@@ -4,10 +4,6 @@
  * pins them. In new code, send a field instead.
  */
 
-/** Older clients recognize a quota error by these. */
-export const PRODUCER_QUOTA_MARK = '(producer_byte_rate)';
-export const CONSUMER_QUOTA_MARK = '(consumer_byte_rate)';
-
 /** Tells a missing dead-letter topic from the other causes of INVALID_CONFIG. */
 export const NO_SUCH_TOPIC = 'There is no topic';
 
@@ -27,9 +23,6 @@ export const ADVISED_COMMAND = 'npx flotilla';
 
 /** A broker rejects a peer whose data directory differs from the one that it remembers. */
 export const WIPED = 'wiped or replaced';
-
-/** A broker is too old to know an admin operation. */
-export const UNKNOWN_KIND = 'of an unknown kind';
 
 /** Why a partition's leader delivers no records to a share group. */
 export const DEAD_LETTERS_OF = 'Dead letters of ';

@@ -1,13 +1,11 @@
 import { BrokerError } from './errors.ts';
-import { CONSUMER_QUOTA_MARK, PRODUCER_QUOTA_MARK } from './parsed-messages.ts';
 
 export type ByteRate = 'producer_byte_rate' | 'consumer_byte_rate';
 
 export function quotaExceeded(limit: ByteRate, throttleMs: number): BrokerError {
-  const mark = limit === 'producer_byte_rate' ? PRODUCER_QUOTA_MARK : CONSUMER_QUOTA_MARK;
   const error = new BrokerError(
     'THROTTLING_QUOTA_EXCEEDED',
-    `This client has exceeded its quota ${mark}, so the request was not executed; try again later.`,
+    `This client has exceeded its quota (${limit}), so the request was not executed; try again later.`,
   );
   error.throttleMs = throttleMs;
   return error;

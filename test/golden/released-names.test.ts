@@ -102,7 +102,8 @@ test('every released name and parsed message still exists', async () => {
   if (process.env['UPDATE_GOLDEN'] === '1') {
     writeFileSync(FILE, `${[...new Set([...released, ...current])].sort().join('\n')}\n`);
   }
-  // Restore a missing name, if necessary as an alias. Do not delete its line.
+  // Restore a missing name. Delete its line only together with an upgrade step in the changelog, or
+  // if the previous release does not use it.
   expect(released.filter((name) => !current.has(name))).toEqual([]);
   expect(released).not.toEqual([]);
 });

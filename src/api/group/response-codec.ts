@@ -27,10 +27,9 @@ import {
   detailsFromWire,
   detailsToWire,
 } from './consumer-protocol-codec.ts';
-import { classicState } from './group-states.ts';
 import { inspectedFromWire, inspectedToWire } from './member-diagnostics-codec.ts';
 import { isLagTrend } from './lag-trend.ts';
-import type { GroupDescription, GroupResponse, GroupResponseOf, GroupState } from './requests.ts';
+import type { GroupDescription, GroupResponse, GroupResponseOf } from './requests.ts';
 
 type Wire = flotilla.group.v1.GroupResponse.$Properties;
 type WireDescription = flotilla.group.v1.GroupDescription.$Properties;
@@ -58,7 +57,7 @@ export function responseToWire(response: GroupResponse): Wire {
     case 'list':
       return {
         list: {
-          groups: response.groups.map((one) => ({ ...one, ...stateToWire(one) })),
+          groups: [...response.groups],
           unlisted: [...(response.unlisted ?? [])],
         },
       };
@@ -210,7 +209,6 @@ function descriptionToWire(group: GroupDescription): WireDescription {
   const { error, members, ...others } = group;
   return {
     ...others,
-    ...stateToWire(group),
     error: error ?? null,
     members: members.map(({ groupInstanceId, details, ...member }) => ({
       ...member,
@@ -260,22 +258,10 @@ function listFromWire(wire: NonNullable<Wire['list']>): GroupResponseOf<'list'> 
   };
 }
 
-/**
- * Encodes a group state. Older clients know only the states of classic groups and reject any other.
- * So `state` holds the corresponding classic state, and `exactState` holds the real one if it
- * differs.
- */
-function stateToWire({ state }: { readonly state: GroupState }): {
-  state: string;
-  exactState: string | null;
-} {
-  const classic = classicState(state);
-  return { state: classic, exactState: classic === state ? null : state };
-}
-
 function typeAndStateOf(
   wire: Pick<WireDescription, 'type' | 'state' | 'exactState'>,
 ): Pick<GroupDescription, 'type' | 'state'> {
+  // A broker of 0.13.0 sends the closest classic state in `state`, and the real one in `exactState`.
   const { type, state, exactState } = wire;
   const isKnown = type === 'classic' || type === 'consumer' || type === 'share';
   return { ...(isKnown && { type }), state: groupState(exactState ?? state) };

@@ -5,7 +5,6 @@
 import { MalformedBytes } from '../../base/byte-reader.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { withinListLimit } from '../../model/list-limits.ts';
-import { UNKNOWN_KIND } from '../../model/parsed-messages.ts';
 import { guarded } from '../../protocol/client-frame.ts';
 import { flotilla } from '../../protocol/generated/cluster.js';
 import type { BrokerApi } from '../../api/broker-api.ts';
@@ -51,7 +50,7 @@ export function readOperation(bytes: Uint8Array): Requested {
       if (request !== undefined) return { operation, request };
     }
     if (wire.change == null) {
-      throw new MalformedBytes(`a cluster request is ${UNKNOWN_KIND}`);
+      throw new MalformedBytes('a cluster request is of an unknown kind');
     }
     const { kind } = decodeChange(wire.change);
     throw new MalformedBytes(`${kind} is not a cluster request`);

@@ -9,9 +9,7 @@ import {
   resetArchive,
   resetBucket,
 } from '../../broker/admin-operation-registry.ts';
-import { BrokerError } from '../../model/errors.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
-import { UNKNOWN_KIND } from '../../model/parsed-messages.ts';
 import type { ObjectStore } from '../../platform/object-store.ts';
 import { parseTopicPartition } from '../option-value-parsers.ts';
 import { purgeArchive } from '../archive-purge.ts';
@@ -43,7 +41,7 @@ import {
   withStore,
   type SourceOptions,
 } from '../restore/archive-location-options.ts';
-import type { ArchiveRepair, ArchiveStatus } from '../../api/archive-status.ts';
+import type { ArchiveStatus } from '../../api/archive-status.ts';
 import { restoreCommandOf } from '../../features/archive/format/forgotten-topics.ts';
 import { withCluster } from '../connect/broker-urls.ts';
 import {
@@ -259,16 +257,9 @@ async function reset(
     );
   }
   const name = showTopicPartition(tp);
-  let plan: ArchiveRepair | undefined;
-  try {
-    const request = { ...tp, mode: 'plan-reset' } as const;
-    plan = await changeCluster(options, (broker) => broker.ask(repairArchive, request));
-    await printStep(options, describeRepair(name, plan));
-  } catch (error) {
-    // An older broker can reset an archive, but cannot say what that drops.
-    if (options.dryRun === true || !isFromOlderBroker(error)) throw error;
-    printNotice('The broker cannot show what a reset drops, and keeps none of it.');
-  }
+  const request = { ...tp, mode: 'plan-reset' } as const;
+  const plan = await changeCluster(options, (broker) => broker.ask(repairArchive, request));
+  await printStep(options, describeRepair(name, plan));
   if (options.dryRun === true) return printJson(options, { ...tp, plan, isDone: false });
   await confirm(
     `Discard the archive of ${name}? Consumers lose the records that are only in the archive.`,
@@ -280,12 +271,6 @@ async function reset(
     { ...tp, plan, isDone: true },
     `Discarded the archive of ${name}. Its leader is uploading the log again.`,
   );
-}
-
-/** The first error comes from an older leader, and the second from an older gateway. */
-function isFromOlderBroker(error: unknown): boolean {
-  if (!(error instanceof BrokerError)) return false;
-  return error.errorName === 'UNSUPPORTED_VERSION' || error.message.includes(UNKNOWN_KIND);
 }
 
 async function purge(

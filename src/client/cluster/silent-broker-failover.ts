@@ -18,7 +18,7 @@ const RETRY_MS = 1000;
 const ROUND_TRIPS = 5;
 /**
  * If the new connection goes silent within this time too, the switch did not help, and the client
- * waits longer before each further one. Older brokers send no notices while they are busy.
+ * waits longer before each further one.
  */
 const REPEAT_MS = 10_000;
 const BACKOFF_MS_MIN = 1000;

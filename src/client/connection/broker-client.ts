@@ -135,10 +135,7 @@ export class BrokerClient implements api.BrokerApi {
       (id) => this.subscriptions.has(id) || this.views.has(id),
     );
     this.subscriptions = new SubscriptionRegistry({
-      subscribe: (subscribe) => {
-        if (this.serverHello?.features.includes('subscriptions') === false) throw noSubscriptions();
-        return this.send('subscribe', { subscribe }, options.requestTimeoutMs);
-      },
+      subscribe: (subscribe) => this.send('subscribe', { subscribe }, options.requestTimeoutMs),
       unsubscribe: (subscription) => this.call('unsubscribe', { unsubscribe: { subscription } }),
       post: (request) => this.connection.send(encodeRequest(this.pending.nextId(), request)),
     });
@@ -484,7 +481,7 @@ export class BrokerClient implements api.BrokerApi {
     }
     this.liveness.markAlive();
     this.backlog?.received(frame);
-    if (error) return this.pending.reject(correlationId, this.errorOf(error));
+    if (error) return this.pending.reject(correlationId, responses.errorResponseFromWire(error));
     if (throttle) {
       const throttled = throttle.isRead ? this.fetches : this.writes;
       return throttled.update(throttle.waitMs ?? 0, throttle.bytesPerSecond ?? 0);
@@ -498,14 +495,6 @@ export class BrokerClient implements api.BrokerApi {
     const fault = this.subscriptions.receive(frame) ?? this.views.receive(frame);
     if (fault !== undefined) this.closeOnViolation(fault);
     else this.pending.resolve(correlationId, frame);
-  }
-
-  private errorOf(wire: NonNullable<ServerFrame['error']>): BrokerError {
-    const error = responses.errorResponseFromWire(wire);
-    // An older broker delays a quota's rejection instead of marking it. Assume that this is one.
-    const isOlder = this.serverHello?.features.includes('throttle') === false;
-    if (isOlder && error.errorName === 'THROTTLING_QUOTA_EXCEEDED') error.throttleMs = 0;
-    return error;
   }
 
   private drain(withinMs: number): void {
@@ -545,13 +534,6 @@ export class BrokerClient implements api.BrokerApi {
 
 function sizeOf(chunks: readonly Uint8Array[]): number {
   return chunks.reduce((sum, chunk) => sum + chunk.length, 0);
-}
-
-function noSubscriptions(): BrokerError {
-  return new BrokerError(
-    'UNSUPPORTED_VERSION',
-    'This broker does not support subscriptions; use fetch or a newer broker.',
-  );
 }
 
 /**

@@ -25,13 +25,13 @@ export interface SubscribeOptions extends TopicPartition {
    * detected.
    */
   readonly topicId?: Uuid;
-  /** The broker omits records whose key lacks this prefix. Older brokers send all records. */
+  /** The broker omits records whose key lacks this prefix. */
   readonly keyPrefix?: Uint8Array;
-  /** The key must equal `keyPrefix`. Older brokers ignore this. */
+  /** The key must equal `keyPrefix`. */
   readonly isExactKey?: boolean;
   /**
    * For a reader without a group: the broker shows that it is alive at this interval, and reports
-   * the topic's partition count to one such subscription. Older brokers do neither.
+   * the topic's partition count to one such subscription.
    */
   readonly keepAliveMs?: number;
   readonly onPartitionCount?: (count: number) => void;
@@ -57,8 +57,7 @@ export interface SubscribeOptions extends TopicPartition {
    * client might be able to reach the leader through another broker.
    *
    * The broker keeps trying, and this callback is called repeatedly while the stall lasts. When the
-   * stall ends, `onRecords` is called, possibly with no records. Older brokers do not report
-   * stalls.
+   * stall ends, `onRecords` is called, possibly with no records.
    */
   onStalled?(error: BrokerError, stalledMs: number): void;
   /**

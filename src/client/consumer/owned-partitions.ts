@@ -80,7 +80,7 @@ export interface PartitionStart {
   readonly tp: TopicPartition;
   readonly start: FeedStart;
   readonly committed?: number;
-  /** The topic that `committed` belongs to. Older brokers do not say. */
+  /** The topic that `committed` belongs to. */
   readonly topicId?: Uuid | undefined;
   /** The topic that the group has assigned, if its protocol says. */
   readonly assignedId?: Uuid | undefined;

@@ -2,7 +2,7 @@
  * Writes records when an operator retries or deletes dead letters. It sends produce requests
  * directly over a broker connection, and preserves the record order within each partition.
  */
-import type { BrokerApi, ProduceRequest } from '../../api/broker-api.ts';
+import type { BrokerApi } from '../../api/broker-api.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import { BatchBuilder, type NewRecord } from '../../record/batch-builder.ts';
 import { compressBatch } from '../codecs/batch-compression.ts';
@@ -38,7 +38,7 @@ export class OrderedBatches {
 
 export async function writeBatch(
   broker: Pick<BrokerApi, 'produce'>,
-  target: TopicPartition & Pick<ProduceRequest, 'ifEndOffset'>,
+  target: TopicPartition,
   builder: BatchBuilder,
 ): Promise<void> {
   const records = await packed(builder.finish());

@@ -3,12 +3,7 @@
  * must get a permit from the group coordinator.
  */
 import type { Timer } from '../../platform/clock.ts';
-import {
-  RATE_MAX,
-  RATE_PERIOD_MS_MAX,
-  RateWindow,
-  type RateLimit,
-} from '../../api/share/rate-window.ts';
+import { RATE_MAX, RATE_PERIOD_MS_MAX, type RateLimit } from '../../api/share/rate-window.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 import { type MemberContext, pauseMs } from './context.ts';
 import type { ShareMembership } from './share-membership.ts';
@@ -21,11 +16,6 @@ export class RateLimiter {
   private readonly membership: ShareMembership;
   /** Called when permits become available, so that the worker can start its waiting jobs. */
   private readonly proceed: () => void;
-  /**
-   * A local rate limiter, used if the coordinator runs an older version that does not grant
-   * permits. Each worker then enforces the limit on its own.
-   */
-  private readonly fallback = new RateWindow();
   private permits = 0;
   private failures = 0;
   private isWaiting = false;
@@ -65,13 +55,10 @@ export class RateLimiter {
 
   private async ask(count: number): Promise<void> {
     const { clock } = this.context.platform;
-    const wanted = { ...this.limit, count };
     this.isWaiting = true;
     let permits;
     try {
-      permits =
-        (await this.membership.requestPermits(wanted)) ??
-        this.fallback.take(wanted, clock.monotonic());
+      permits = await this.membership.requestPermits({ ...this.limit, count });
       this.failures = 0;
     } catch {
       this.failures += 1;

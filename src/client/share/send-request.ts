@@ -21,11 +21,11 @@ export async function askShare<Kind extends ShareRequestKind>(
   request: ShareRequestOf<Kind>,
 ): Promise<ShareResponseOf<Kind>> {
   const requested: ShareRequest = request;
-  const feature = requested.kind === 'redeliver' ? 'redelivery' : 'groups';
-  if (connection.hello?.features.includes(`share-${feature}`) === false) {
+  const isUnsupported = connection.hello?.features.includes('share-redelivery') === false;
+  if (requested.kind === 'redeliver' && isUnsupported) {
     throw new BrokerError(
       'UNSUPPORTED_VERSION',
-      `This broker does not support share ${feature}; upgrade it.`,
+      'This broker does not support share redelivery; upgrade it.',
     );
   }
   const waitMs = requested.kind === 'fetch' ? requested.waitMsMax : 0;

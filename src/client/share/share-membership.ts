@@ -36,12 +36,11 @@ export class ShareMembership {
 
   /**
    * Asks the coordinator for permission to process more records under the group's rate limit. The
-   * request is not retried. Returns undefined if the coordinator runs an older version without rate
-   * limits.
+   * request is not retried.
    */
-  async requestPermits(permits: PermitsWanted): Promise<Permits | undefined> {
+  async requestPermits(permits: PermitsWanted): Promise<Permits> {
     try {
-      return (await this.beat({ retry: false }, permits)).permits;
+      return (await this.beat({ retry: false }, permits)).permits!;
     } catch (error) {
       this.rejected(error);
       throw error;

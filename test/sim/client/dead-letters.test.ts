@@ -56,7 +56,7 @@ async function ids(admin: Admin, id = groupId, deadLetterTopic = `${id}.parked`)
   return (await admin.listDeadLetters({ groupId: id, deadLetterTopic })).map((one) => one.id);
 }
 
-/** The ids that compaction keeps, and that older tools list. */
+/** The ids that compaction keeps. */
 async function tableOf(world: ClientWorld): Promise<string[]> {
   const keys = new Set<string>();
   const tp = { topic: PARKED, partition: 0 };
@@ -88,7 +88,7 @@ it('the admin client lists, retries and deletes the dead letters of a consumer g
     group.isRepaired = true;
     const deleted = await admin.deleteDeadLetters({ groupId, ids: ['orders/0/2', 'orders/0/9'] });
     expect(deleted).toEqual({ deleted: ['orders/0/2'] });
-    expect(await tableOf(world)).toEqual(['orders/0/0', 'orders/0/1']);
+    expect(await ids(admin)).toEqual(['orders/0/0', 'orders/0/1']);
     expect(await admin.retryDeadLetters({ groupId })).toEqual({
       retried: ['orders/0/0', 'orders/0/1'],
       skipped: [],
@@ -103,7 +103,7 @@ it('the admin client lists, retries and deletes the dead letters of a consumer g
       },
       { message: { offset: '1', key: null, value: null } },
     ]);
-    expect([await ids(admin), await tableOf(world)]).toEqual([[], []]);
+    expect(await ids(admin)).toEqual([]);
     await expect(admin.deleteDeadLetters({ groupId } as never)).rejects.toThrow('must be an array');
   }));
 
@@ -257,6 +257,6 @@ it.each([0, 1])('after a recreation, an id deletes only one of two dead letters 
     const left = await admin.listDeadLetters({ groupId, withRecords: true });
     expect(left.map(({ record }) => String(record?.value))).toEqual([at === 0 ? 'new' : 'old']);
     await admin.deleteDeadLetters({ groupId, ids: [listed[1 - at]!] });
-    expect([await ids(admin), await tableOf(world)]).toEqual([[], []]);
+    expect(await ids(admin)).toEqual([]);
   }),
 );

@@ -3,7 +3,6 @@
  * and runs its timer. Changes to the partition assignment are handled by incremental-ownership.ts.
  */
 import type { ConsumerHeartbeatRequest, MemberIdentity } from '../../../api/group/requests.ts';
-import { BrokerError } from '../../../model/errors.ts';
 import type { Timer } from '../../../platform/clock.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { type Deferred, deferred } from '../../deferred.ts';
@@ -134,11 +133,8 @@ export class IncrementalMember {
   }
 
   private send(via: Cluster, connection: FlotillaConnection, body: ConsumerHeartbeatRequest) {
-    return via.send('ConsumerGroupHeartbeat', connection, async (broker) => {
-      if (!broker.hello.features.includes('consumer-protocol')) {
-        throw new BrokerError('UNSUPPORTED_VERSION', 'The broker is too old for this protocol.');
-      }
-      return broker.group<'consumer-heartbeat'>({ ...body, ...this.context.retrying.fields });
-    });
+    return via.send('ConsumerGroupHeartbeat', connection, (broker) =>
+      broker.group<'consumer-heartbeat'>({ ...body, ...this.context.retrying.fields }),
+    );
   }
 }

@@ -4,7 +4,7 @@
  * can be retried, and a delayed request cannot affect the next transaction.
  */
 import { listenForAbort } from '../../../base/abort-signal-listeners.ts';
-import { BrokerError, errorNameOf, ERRORS } from '../../../model/errors.ts';
+import { errorNameOf, ERRORS } from '../../../model/errors.ts';
 import type { ProducerIdentity, TransactionOutcome } from '../../../model/transaction-types.ts';
 import { sleep } from '../../../platform/timers.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
@@ -178,18 +178,11 @@ export class CoordinatorClient {
     const { cluster, settings } = this;
     const { platform } = cluster.options;
     const deadlineMs = platform.clock.monotonic() + settings.deliveryTimeoutMs;
-    const checked = (broker: FlotillaConnection): Promise<T> => {
-      if (broker.hello.features.includes('transactions')) return call(broker);
-      throw new BrokerError(
-        'UNSUPPORTED_VERSION',
-        'This broker does not support transactions; upgrade the cluster.',
-      );
-    };
     const ended = new AbortController();
     const { signal } = ended;
     let failure = expired(timedOut(settings.deliveryTimeoutMs));
     const attempt = (retryCount: number): Promise<T> =>
-      cluster.request(api, checked, { retry: false, signal }).catch((error: unknown) => {
+      cluster.request(api, call, { retry: false, signal }).catch((error: unknown) => {
         if (!isRetriable(error)) throw error;
         failure = expired(error, retryCount);
         throw platform.clock.monotonic() < deadlineMs ? error : failure;
@@ -216,12 +209,9 @@ export class CoordinatorClient {
     this.token ||= random.uint32() * 2 ** 20 + random.integer(1, 2 ** 20 - 1);
     const sender = identity === undefined ? { token: this.token } : { current: identity };
     this.adopt(
-      await this.request('InitProducerId', async (broker) => {
-        // Older brokers ignore the token, so a request that a frozen one executes after the retry
-        // would fence this producer. Send it only to a broker that has just responded.
-        if (identity === undefined) await broker.describeCluster();
-        return broker.transaction<'init'>({ kind: 'init', transactionalId, timeoutMs, ...sender });
-      }),
+      await this.request('InitProducerId', (broker) =>
+        broker.transaction<'init'>({ kind: 'init', transactionalId, timeoutMs, ...sender }),
+      ),
     );
   }
 
