@@ -43,7 +43,7 @@ export class JsonSocket implements ClientSession, RoleHost {
   /** Undefined until the client has logged in. */
   private login: ClientCall | undefined;
   private readonly upgrade: JsonUpgrade;
-  private readonly outbox: SendQueue;
+  private readonly sendQueue: SendQueue;
   private readonly room: Condition;
   private readonly openTimer: Timer;
   private role: Role | undefined;
@@ -65,9 +65,9 @@ export class JsonSocket implements ClientSession, RoleHost {
     const clock = this.guard.clock(modules.clock);
     this.room = new Condition(clock);
     const { memory } = modules.fanOut;
-    this.outbox = new SendQueue(connection, { clock, memory }, modules.limits, {
+    this.sendQueue = new SendQueue(connection, { clock, memory }, modules.limits, {
       giveUp: (reason, isFinal) => this.giveUp(reason, isFinal),
-      flowed: () => this.flowed(() => this.outbox.written()),
+      flowed: () => this.flowed(() => this.sendQueue.written()),
       tookToSend: (seconds) => modules.meter.tookToSend(seconds),
     });
     this.openTimer = clock.setTimer(OPEN_MS_MAX, () =>
@@ -76,8 +76,8 @@ export class JsonSocket implements ClientSession, RoleHost {
     connection.handle(
       this.guard.handlers({
         frame: (frame) => this.receive(frame),
-        written: () => this.flowed(() => this.outbox.written()),
-        drained: () => this.flowed(() => this.outbox.drained()),
+        written: () => this.flowed(() => this.sendQueue.written()),
+        drained: () => this.flowed(() => this.sendQueue.drained()),
         closed: () => this.gone(),
       }),
     );
@@ -96,17 +96,17 @@ export class JsonSocket implements ClientSession, RoleHost {
   }
 
   get hasRoom(): boolean {
-    return this.isGone || this.outbox.hasCapacityWith(0);
+    return this.isGone || this.sendQueue.hasCapacityWith(0);
   }
 
   roomChanged(): Promise<unknown> {
-    this.outbox.awaitCapacity();
+    this.sendQueue.awaitCapacity();
     return this.room.wait();
   }
 
   send(frames: readonly string[]): void {
     if (!this.isGone && this.state !== 'ended') {
-      const bytes = this.outbox.send([Buffer.from(`${frames.join('\n')}\n`)]);
+      const bytes = this.sendQueue.send([Buffer.from(`${frames.join('\n')}\n`)]);
       this.modules.meter.sent(bytes - frames.length);
     }
     this.update();
@@ -114,16 +114,16 @@ export class JsonSocket implements ClientSession, RoleHost {
 
   sendRecords(lines: string, authorize: () => void): Promise<void> {
     const bytes = Buffer.byteLength(lines) - (lines.split('\n').length - 1);
-    const sent = this.call.sendTo(this.outbox, lines, authorize);
+    const sent = this.call.sendTo(this.sendQueue, lines, authorize);
     return sent.then(() => this.modules.meter.sent(bytes));
   }
 
   update(): void {
-    const { state, role, outbox } = this;
+    const { state, role, sendQueue } = this;
     if (state === 'ended') return;
     this.modules.memory.hold(this, role?.heldBytes ?? 0);
     const shouldPause = state === 'opening' || (state === 'open' && role!.isFull === true);
-    if (shouldPause && !this.hasRoom) outbox.awaitCapacity();
+    if (shouldPause && !this.hasRoom) sendQueue.awaitCapacity();
     if (shouldPause === this.isPaused) return;
     this.isPaused = shouldPause;
     if (shouldPause) this.upgrade.connection.pause();
@@ -139,7 +139,7 @@ export class JsonSocket implements ClientSession, RoleHost {
     this.room.notifyAll();
     this.update();
     // Closing allows the client only a moment to read what is left.
-    const until = (): boolean => this.isGone || this.outbox.unsentBytes === 0;
+    const until = (): boolean => this.isGone || this.sendQueue.unsentBytes === 0;
     finished
       .then(() => this.room.wait({ until, timeoutMs: this.modules.limits.stallMsMax }))
       .then(() => this.close(error, { isSent }))
@@ -241,14 +241,14 @@ export class JsonSocket implements ClientSession, RoleHost {
 
   private flowed(notify: () => void): void {
     notify();
-    if (this.outbox.unsentBytes === 0 || this.isPaused) this.update();
+    if (this.sendQueue.unsentBytes === 0 || this.isPaused) this.update();
     if (this.hasRoom) this.room.notifyAll();
   }
 
   /** The frames of a client that has closed without waiting for its receipts are still written. */
   private gone(): void {
     this.isGone = true;
-    this.outbox.stop();
+    this.sendQueue.stop();
     this.room.notifyAll();
     if (this.state !== 'opening' || this.early.length === 0) this.fail(ENDED);
   }
@@ -263,7 +263,7 @@ export class JsonSocket implements ClientSession, RoleHost {
   close(error: unknown, { isSent = false, isLogged = false } = {}): void {
     if (this.state === 'ended') return;
     this.state = 'ended';
-    const { modules, outbox } = this;
+    const { modules, sendQueue } = this;
     const { connection } = this.upgrade;
     const { message, code } =
       error === ENDED ? { message: '', code: CLOSE.normal } : failureOf(error);
@@ -272,7 +272,7 @@ export class JsonSocket implements ClientSession, RoleHost {
     }
     this.upgrade.respond();
     if (!this.isGone) modules.meter.ended(code);
-    outbox.close((isBetweenFrames) => {
+    sendQueue.close((isBetweenFrames) => {
       if (this.isGone) return;
       if (isBetweenFrames && !isSent && error !== ENDED) {
         connection.send([Buffer.from(`${errorFrame(error)}\n`)]);

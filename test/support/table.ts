@@ -180,7 +180,7 @@ async function compact(replica: Replica, clock: Clock): Promise<void> {
   const hash = new SipHash(new Uint8Array(SIP_KEY_BYTES));
   const rate = new CompactionThrottle(Infinity, clock);
   const time = {
-    now: () => Math.floor(clock.now()),
+    latestDate: () => Math.floor(clock.now()),
     ageOf: (dateMs: number) => clock.now() - dateMs,
   };
   const modules = { clock, time, hash, rate, shouldContinue: () => true };

@@ -37,7 +37,7 @@ export interface CompactionSchedulerModules {
   readonly random: Pick<Random, 'bytes'>;
   readonly logger: Logger;
   readonly replicas: () => Iterable<Replica>;
-  readonly clusterTime: Pick<ClusterTime, 'now' | 'ageOf'>;
+  readonly clusterTime: Pick<ClusterTime, 'latestDate' | 'ageOf'>;
   /** Resolves when this broker has all metadata that was committed before the call. */
   readonly metadataCaughtUp: () => Promise<void>;
   /**

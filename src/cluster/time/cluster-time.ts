@@ -201,7 +201,7 @@ export class ClusterTime {
   }
 
   /** The latest that the date can be, for what expires and for checks of producers' timestamps. */
-  now(): number {
+  latestDate(): number {
     const { last } = this;
     if (last?.isGuess !== false) return Math.floor(this.estimate().latestMs);
     return Math.floor(last.dateMs + Math.max(this.passedMs(last), this.clock.now() - last.wallMs));
@@ -213,7 +213,7 @@ export class ClusterTime {
    * paused if no connection has broken since a majority settled the date.
    */
   startOfDelay(): number {
-    return Math.ceil(this.isOpen && this.isSettled ? this.now() : this.estimate().latestMs);
+    return Math.ceil(this.isOpen && this.isSettled ? this.latestDate() : this.estimate().latestMs);
   }
 
   /** True if no connection has broken since a majority of the clocks settled the date. */
@@ -237,7 +237,7 @@ export class ClusterTime {
   readonly skippedSince = (dateMs: number): number =>
     Math.max(0, Math.round(this.date() - dateMs - this.ageOf(dateMs)));
 
-  /** Resolves when `now` and `ageOf` rest on a measurement, or when none can be had. */
+  /** Resolves when `latestDate` and `ageOf` rest on a measurement, or when none can be had. */
   async ready(ageMsMax = Infinity): Promise<void> {
     // A measurement that is running may have started before the change.
     if (!this.isKnown) await this.measuring;

@@ -86,7 +86,7 @@ export class ArchiveImport {
   async importOffsets(safe: SafeOffsets | undefined): Promise<void> {
     const { replica, context } = this;
     if (safe === undefined) return;
-    const at = { metadata: context.image(), nowMs: context.clusterTime.now() };
+    const at = { metadata: context.image(), nowMs: context.clusterTime.latestDate() };
     const records = await findForgottenOffsets(replica, safe, at);
     await this.appendRecords(records);
     if (records.length > 0)

@@ -26,7 +26,7 @@ export class DeleteDelay {
   async now(): Promise<number> {
     const { clock, clusterTime } = this.modules;
     await withTimeout(clock, TIME_WAIT_MS, clusterTime.ready(), () => undefined);
-    return clusterTime.now();
+    return clusterTime.latestDate();
   }
 
   /** False unless a majority of the machines responds. The longest of their delays applies. */

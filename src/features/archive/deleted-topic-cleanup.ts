@@ -73,7 +73,8 @@ async function advance(
   if ((await store.list(prefix)).length === 0) {
     // A delayed upload may still create an object, so the cleanup is finished only after the
     // topic's key prefix has stayed empty for a while.
-    if (emptyAtMs === undefined) return { partitionCount, sinceMs, emptyAtMs: clusterTime.now() };
+    if (emptyAtMs === undefined)
+      return { partitionCount, sinceMs, emptyAtMs: clusterTime.latestDate() };
     if (clusterTime.ageOf(emptyAtMs) < limits.cleanupIntervalMs) return deleted;
     // Delete the marker objects last. A marker records that a partition was archived, so a restore
     // fails if it finds the marker without the data. If the markers were deleted first, a restore

@@ -256,7 +256,7 @@ async function upload(
   const completeMs = end >= highWatermark ? startedMs : backlog.completeAt(end);
   if (end > from && completeMs !== undefined) {
     update.next.completeAtMs = Math.floor(
-      context.clusterTime.now() - (clock.monotonic() - completeMs),
+      context.clusterTime.latestDate() - (clock.monotonic() - completeMs),
     );
   }
   return end >= before;

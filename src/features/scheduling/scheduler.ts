@@ -102,7 +102,7 @@ export class Scheduler {
     }
     const topic = first && this.modules.image().topicById(first.topicId as Uuid)?.name;
     if (topic === undefined) return undefined;
-    const ms = this.modules.clusterTime.now() - firstMs;
+    const ms = this.modules.clusterTime.latestDate() - firstMs;
     return ms > 0 ? { topic, ms } : undefined;
   }
 

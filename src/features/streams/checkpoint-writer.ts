@@ -227,7 +227,7 @@ export class CheckpointWriter {
     if (keys.size === 0 && checkpoint === this.storedCheckpoint) return;
     table.changedKeys = new Set();
     const builder = new BatchBuilder();
-    const timestampMs = modules.clusterTime.now();
+    const timestampMs = modules.clusterTime.latestDate();
     const add = (key: string, text: string | undefined): void => {
       const value = text === undefined ? null : encoder.encode(text);
       builder.append({ key: encoder.encode(key), value, timestampMs });

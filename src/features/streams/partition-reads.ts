@@ -59,7 +59,7 @@ export class PartitionReads {
     await clusterTime.ready();
     const row = partition.table.get(name);
     if (row === undefined) return;
-    const isDue = extendsTtl && isTouchDue(row, clusterTime.now());
+    const isDue = extendsTtl && isTouchDue(row, clusterTime.latestDate());
     if (!isDue && !partition.isExpired(row)) return;
     const op = extendsTtl ? 'touch' : 'expire';
     const key = `${op} ${name}`;

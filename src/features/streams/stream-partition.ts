@@ -232,7 +232,7 @@ export class StreamPartition {
    */
   private apply(batches: readonly Uint8Array[]): void {
     const { table, replay } = this;
-    const nowMs = this.modules.clusterTime.now();
+    const nowMs = this.modules.clusterTime.latestDate();
     const isRecent = nowMs - this.replayStartedMs < STREAM_END_RETENTION_MS;
     if (!isRecent && (replay ?? table).hasGapIn(batches)) {
       this.replay = new StreamTable();

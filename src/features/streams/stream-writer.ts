@@ -188,7 +188,7 @@ export class StreamWriter {
     const { table, modules } = this.partition;
     const plan: Plan = {
       builder: new BatchBuilder(),
-      nowMs: modules.clusterTime.now(),
+      nowMs: modules.clusterTime.latestDate(),
       startOffset: this.startOffset,
       rows: new Map(),
       producers: new Map(),

@@ -9,14 +9,14 @@ import type { Tunnel } from '../../host/peers/tunnel.ts';
 import { CLOSE } from '../../protocol/websocket-close-codes.ts';
 import type { SessionConnection } from '../session-connection-type.ts';
 import type { ResponseMemory } from '../memory/response-memory.ts';
-import { type OutboxLimits, SendQueue } from '../memory/send-queue.ts';
+import { type SendQueueLimits, SendQueue } from '../memory/send-queue.ts';
 
 const PUSH_BYTES_MAX = 1024 * 1024;
 
 export interface RelayOptions {
   readonly clock: Clock;
   readonly memory: ResponseMemory;
-  readonly limits: Omit<OutboxLimits, 'pushBytesMax'>;
+  readonly limits: Omit<SendQueueLimits, 'pushBytesMax'>;
   /** Closes the client's connection, which in turn closes the tunnel. */
   readonly guard: ConnectionGuard;
   /**
@@ -29,7 +29,7 @@ export interface RelayOptions {
 export class Relay {
   private readonly client: SessionConnection;
   private readonly tunnel: Tunnel;
-  private readonly outbox: SendQueue;
+  private readonly sendQueue: SendQueue;
 
   constructor(
     client: SessionConnection,
@@ -38,7 +38,7 @@ export class Relay {
   ) {
     this.client = client;
     this.tunnel = tunnel;
-    this.outbox = new SendQueue(
+    this.sendQueue = new SendQueue(
       client,
       { clock: guard.clock(clock), memory },
       { ...limits, pushBytesMax: PUSH_BYTES_MAX },
@@ -67,7 +67,7 @@ export class Relay {
   }
 
   private join(guard: ConnectionGuard): void {
-    const { client, tunnel, outbox } = this;
+    const { client, tunnel, sendQueue } = this;
     client.handle(
       guard.handlers({
         frame: (message) => {
@@ -75,11 +75,11 @@ export class Relay {
         },
         written: () => this.flowed(),
         drained: () => {
-          outbox.drained();
+          sendQueue.drained();
           this.flowed();
         },
         closed: (reason) => {
-          outbox.stop();
+          sendQueue.stop();
           tunnel.close(reason);
         },
       }),
@@ -87,10 +87,10 @@ export class Relay {
     tunnel.handle(
       guard.handlers({
         frame: (bytes) => {
-          outbox.send([bytes]);
-          if (outbox.hasCapacityWith(0)) return;
+          sendQueue.send([bytes]);
+          if (sendQueue.hasCapacityWith(0)) return;
           tunnel.pause();
-          outbox.awaitCapacity();
+          sendQueue.awaitCapacity();
         },
         drained: () => client.resume(),
         closed: (reason) => this.end(reason, tunnel.closeCode ?? CLOSE.tryAgainLater),
@@ -99,12 +99,12 @@ export class Relay {
   }
 
   private flowed(): void {
-    this.outbox.written();
-    if (this.outbox.hasCapacityWith(0)) this.tunnel.resume();
+    this.sendQueue.written();
+    if (this.sendQueue.hasCapacityWith(0)) this.tunnel.resume();
   }
 
   private end(reason: string, code: number): void {
-    this.outbox.close(() => this.client.close(reason, code));
+    this.sendQueue.close(() => this.client.close(reason, code));
     this.tunnel.close(reason, code);
   }
 }

@@ -16,12 +16,12 @@ interface Slot {
 }
 
 export class ResponseQueue {
-  private readonly outbox: Pick<SendQueue, 'send' | 'park'>;
+  private readonly sendQueue: Pick<SendQueue, 'send' | 'park'>;
   private readonly slots: Slot[] = [];
   private held = 0;
 
-  constructor(outbox: Pick<SendQueue, 'send' | 'park'>) {
-    this.outbox = outbox;
+  constructor(sendQueue: Pick<SendQueue, 'send' | 'park'>) {
+    this.sendQueue = sendQueue;
   }
 
   /** The number of requests whose response has not been sent yet. */
@@ -43,12 +43,12 @@ export class ResponseQueue {
     this.slots.push(slot);
     return (response) => {
       if (response !== 'none' && slot !== this.slots[0]) {
-        slot.answer = this.outbox.park(response);
+        slot.answer = this.sendQueue.park(response);
         this.held += slot.answer.bytes;
         return;
       }
       slot.answer = 'none';
-      if (response !== 'none') this.outbox.send(response);
+      if (response !== 'none') this.sendQueue.send(response);
       this.sendReady();
     };
   }
@@ -58,7 +58,7 @@ export class ResponseQueue {
       this.slots.shift();
       if (answer === 'none') continue;
       this.held -= answer.bytes;
-      this.outbox.send(answer);
+      this.sendQueue.send(answer);
     }
   }
 }

@@ -140,7 +140,7 @@ export class KafkaSession implements ConnectionHandlers {
   private readonly login: SaslAuthenticator;
   private endPendingLogin: () => void = () => undefined;
   private readonly throttle: QuotaThrottle;
-  private readonly outbox: SendQueue;
+  private readonly sendQueue: SendQueue;
   private readonly order: RequestOrder;
   private readonly replies: ResponseQueue;
   private readonly responses: ConnectionMemory;
@@ -245,18 +245,18 @@ export class KafkaSession implements ConnectionHandlers {
       isPaused: () => this.isPaused,
       user: () => this.access.principal.name,
     });
-    const outboxLimits = { ...limits, pushBytesMax: 0 };
-    this.outbox = new SendQueue(connection, { clock, memory: modules.memory }, outboxLimits, {
+    const queueLimits = { ...limits, pushBytesMax: 0 };
+    this.sendQueue = new SendQueue(connection, { clock, memory: modules.memory }, queueLimits, {
       flowed: this.proceed,
       giveUp: (reason) => this.end(reason, CLOSE.tryAgainLater),
       tookToSend: (seconds) => modules.meter.tookToSend(seconds),
     });
     this.order = new RequestOrder(modules.broker.own);
-    this.replies = new ResponseQueue(this.outbox);
+    this.replies = new ResponseQueue(this.sendQueue);
     this.responses = new ConnectionMemory({
       limits,
       memory: modules.memory,
-      unsentBytes: () => this.replies.heldBytes + this.outbox.unsentBytes,
+      unsentBytes: () => this.replies.heldBytes + this.sendQueue.unsentBytes,
       cutShort: () => modules.meter.cutShort(),
     });
     const { isUnauthenticated } = this.login;
@@ -312,23 +312,23 @@ export class KafkaSession implements ConnectionHandlers {
   }
 
   written(): void {
-    this.outbox.written();
+    this.sendQueue.written();
     if (this.isPaused) this.updateFlow();
   }
 
   drained(): void {
-    this.outbox.drained();
+    this.sendQueue.drained();
     this.updateFlow();
   }
 
   closed(reason: string): void {
-    if (this.state === 'ended') return this.outbox.stop();
+    if (this.state === 'ended') return this.sendQueue.stop();
     this.modules.logger.debug('kafka-client-gone', { reason, remote: this.connection.remote });
     try {
       this.leave(connectionEndOf(reason));
     } finally {
       this.notifyEnded();
-      this.outbox.stop();
+      this.sendQueue.stop();
     }
   }
 
@@ -542,7 +542,7 @@ export class KafkaSession implements ConnectionHandlers {
       this.replies.openCount >= limits.requestsInFlightMax ||
       this.requestBytes >= limits.bytesInFlightMax ||
       this.longRequests > 1 ||
-      this.outbox.isCongested ||
+      this.sendQueue.isCongested ||
       this.throttle.isWaiting ||
       isOverBudget;
     if (isOverBudget) budget.wait(this.proceed);
@@ -573,7 +573,7 @@ export class KafkaSession implements ConnectionHandlers {
       this.guard.run(this.notifyEnded);
       this.connection.close(reason, code);
     };
-    this.guard.run(() => this.outbox.close(close));
+    this.guard.run(() => this.sendQueue.close(close));
   }
 
   private leave(how?: ConnectionEnd): void {

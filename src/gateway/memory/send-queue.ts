@@ -15,7 +15,7 @@ import type { ResponseMemory } from './response-memory.ts';
 import { TlsBuffer } from './tls-buffer.ts';
 import type { FrameOwner, UnsentFrame } from './unsent-frames.ts';
 
-export interface OutboxLimits {
+export interface SendQueueLimits {
   /** A client that leaves more than this unread, in its socket and here, is disconnected. */
   readonly unsentBytesMax: number;
   /** A client that reads almost nothing for this long while it is congested is disconnected. */
@@ -24,7 +24,7 @@ export interface OutboxLimits {
   readonly pushBytesMax: number;
 }
 
-interface OutboxOwner {
+interface SendQueueOwner {
   /** The queue has stopped if `isFinal` is set, so the connection must close. */
   giveUp(reason: string, isFinal: boolean): void;
   /** Called when a slice from the file was sent, which may have made room. */
@@ -65,8 +65,8 @@ export class SendQueue implements FrameOwner {
   private readonly connection: OutgoingConnection;
   private readonly clock: Clock;
   private readonly memory: ResponseMemory;
-  private readonly limits: OutboxLimits;
-  private readonly owner: OutboxOwner;
+  private readonly limits: SendQueueLimits;
+  private readonly owner: SendQueueOwner;
   private readonly tlsBuffer: TlsBuffer | undefined;
   private stallTimer: Timer | undefined;
   private closeTimer: Timer | undefined;
@@ -88,8 +88,8 @@ export class SendQueue implements FrameOwner {
   constructor(
     connection: OutgoingConnection,
     { clock, memory }: { readonly clock: Clock; readonly memory: ResponseMemory },
-    limits: OutboxLimits,
-    owner: OutboxOwner,
+    limits: SendQueueLimits,
+    owner: SendQueueOwner,
   ) {
     this.connection = connection;
     this.clock = clock;

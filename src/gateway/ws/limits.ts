@@ -3,12 +3,12 @@
  * reports the limits that the client needs to know.
  */
 import { SETTINGS } from '../../config/settings.ts';
-import type { OutboxLimits } from '../memory/send-queue.ts';
+import type { SendQueueLimits } from '../memory/send-queue.ts';
 
 const KIB = 1024;
 const MIB = 1024 * KIB;
 
-export interface SessionLimits extends OutboxLimits {
+export interface SessionLimits extends SendQueueLimits {
   /** The maximum size of a frame that contains a produce request. */
   readonly frameBytesMax: number;
   /**

@@ -160,7 +160,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
   private readonly requestThrottle: QuotaThrottle;
   private readonly writes: ByteRateThrottle | undefined;
   private readonly fetches: ByteRateThrottle | undefined;
-  private readonly outbox: SendQueue;
+  private readonly sendQueue: SendQueue;
   private readonly inFlight: InFlightRequests;
   private readonly subscriptions: Subscriptions;
   private readonly watches: Watches;
@@ -254,7 +254,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
       waitMsMax: limits.waitMsMax,
       fetchShare: (bytes) => memory.shareOf(this.fetchShare(bytes)),
     });
-    this.outbox = new SendQueue(connection, { clock, memory }, limits, {
+    this.sendQueue = new SendQueue(connection, { clock, memory }, limits, {
       flowed: this.guard.wrap(() => this.written()),
       giveUp: (reason) => this.end(CLOSE.tryAgainLater, reason),
       tookToSend: (seconds) => modules.meter.tookToSend(seconds),
@@ -289,12 +289,12 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
   }
 
   drained(): void {
-    this.outbox.drained();
+    this.sendQueue.drained();
     this.flowed();
   }
 
   written(): void {
-    this.outbox.written();
+    this.sendQueue.written();
     this.flowed();
   }
 
@@ -305,7 +305,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
   }
 
   closed(reason: string): void {
-    this.outbox.stop();
+    this.sendQueue.stop();
     if (this.state === 'ended') return;
     this.modules.logger.debug('client-gone', { reason, remote: this.connection.remote });
     this.leave(connectionEndOf(reason));
@@ -342,7 +342,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
     this.noticeTimer = this.guard.clock(this.modules.clock).setTimer(BUSY_NOTICE_MS, () => {
       this.noticeTimer = undefined;
       // A client that does not read must not make the send queue grow.
-      if (!this.hasSent && this.outbox.unsentBytes === 0) {
+      if (!this.hasSent && this.sendQueue.unsentBytes === 0) {
         this.send(encodeResponse(0, { onTheWay: {} }));
       }
       if (this.isPaused || this.writes?.isDelaying || this.fetches?.isDelaying) this.busy();
@@ -357,7 +357,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
   }
 
   hasBufferSpace(bytes: number): boolean {
-    return this.outbox.hasCapacityWith(bytes);
+    return this.sendQueue.hasCapacityWith(bytes);
   }
 
   get quotaBytesPerSecond(): number {
@@ -367,7 +367,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
   awaitCapacity(): void {
     // If the client is only waiting because of its quota, it is not a slow reader. In that case, do
     // not start the timer that disconnects slow readers.
-    if (!this.throttle.isWaiting) this.outbox.awaitCapacity();
+    if (!this.throttle.isWaiting) this.sendQueue.awaitCapacity();
   }
 
   push(frame: ResponseChunks, batches: readonly Uint8Array[]): void {
@@ -377,7 +377,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
   }
 
   get hasUnsentFrames(): boolean {
-    return this.outbox.unsentBytes > 0;
+    return this.sendQueue.unsentBytes > 0;
   }
 
   notify(frame: ResponseChunks): void {
@@ -408,7 +408,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
   // watches.ts).
 
   canSendView(isCharged: boolean): boolean {
-    return isCharged ? this.hasCapacityWith(0) : this.outbox.hasCapacityWith(0);
+    return isCharged ? this.hasCapacityWith(0) : this.sendQueue.hasCapacityWith(0);
   }
 
   sendView(frame: ResponseChunks): void {
@@ -604,7 +604,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
 
   private fetchShare(wantedBytes: number): number {
     const quotaBytes = this.throttle.readBytes(this.clientName);
-    return this.inFlight.fetchShare(Math.min(wantedBytes, quotaBytes), this.outbox.unsentBytes);
+    return this.inFlight.fetchShare(Math.min(wantedBytes, quotaBytes), this.sendQueue.unsentBytes);
   }
 
   private async handleHello(frame: ClientFrame): Promise<ResponseChunks> {
@@ -684,8 +684,8 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
     this.hasSent = true;
     const bytes = this.sendsProgressNotices ? sizeOf(response) : 0;
     if (bytes >= PROGRESS_NOTICE_BYTES_MIN)
-      this.outbox.send(encodeResponse(0, { onTheWay: { bytes } }));
-    this.modules.meter.sent(this.outbox.send(response));
+      this.sendQueue.send(encodeResponse(0, { onTheWay: { bytes } }));
+    this.modules.meter.sent(this.sendQueue.send(response));
   }
 
   /**
@@ -702,9 +702,11 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
   }
 
   private isFull(): boolean {
-    const { inFlight, outbox, login, requestThrottle } = this;
+    const { inFlight, sendQueue, login, requestThrottle } = this;
     if (this.isPaced) return true;
-    return inFlight.isFull || outbox.isCongested || login.isUndecided || requestThrottle.isWaiting;
+    return (
+      inFlight.isFull || sendQueue.isCongested || login.isUndecided || requestThrottle.isWaiting
+    );
   }
 
   private updateFlow(): void {
@@ -726,7 +728,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
     this.guard.run(() => this.leave());
     this.modules.meter.ended(code);
     this.modules.logger.debug('client-closed', { code, reason, remote: this.connection.remote });
-    this.guard.run(() => this.outbox.close(() => this.connection.close(reason, code)));
+    this.guard.run(() => this.sendQueue.close(() => this.connection.close(reason, code)));
   }
 
   private leave(how?: ConnectionEnd): void {

@@ -37,7 +37,7 @@ export interface PassModules {
   readonly hash: KeyedHash;
   readonly rate: CompactionThrottle;
   /** The cluster's time, and the age of a date (cluster/time/cluster-time.ts). */
-  readonly time: { now(): number; readonly ageOf: (dateMs: number) => number };
+  readonly time: { latestDate(): number; readonly ageOf: (dateMs: number) => number };
   /** Returns false when the pass must stop. */
   readonly shouldContinue: () => boolean;
 }
@@ -127,7 +127,7 @@ export class CompactionPass {
     );
     const { clock, time } = this.modules;
     const { batchBytesMax, deleteRetentionMs, endsKey } = this.options;
-    const nowMs = time.now();
+    const nowMs = time.latestDate();
     const left = await this.copy(end, newest, {
       before,
       batchBytesMax,

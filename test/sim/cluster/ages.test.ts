@@ -42,7 +42,7 @@ test('brokers that join outvote the wrong clock of a broker that was alone', () 
     const { clusterTime } = (cluster.broker(1) as Broker).context as unknown as ClusterContext;
     const aheadMs = async () => {
       await clusterTime.ready();
-      return clusterTime.now() - simulation.clock('cli').now();
+      return clusterTime.latestDate() - simulation.clock('cli').now();
     };
     expect(await aheadMs()).toBeGreaterThan(HOUR_MS);
     for (const id of [2, 3]) await cluster.join(id);

@@ -28,7 +28,7 @@ test('a keep-alive TLS socket counts its largest response until the socket close
       { clock, memory },
       { stallMsMax: 1000 },
     );
-    stream.outbox.send([new Uint8Array(bytes)]);
+    stream.sendQueue.send([new Uint8Array(bytes)]);
     written();
     response.emit('close');
     return memory.tlsBytes + LIMITS.sliceBytes;

@@ -181,14 +181,14 @@ export class AuthenticatedRequest extends ClientCall {
    */
   send(text: string, authorize: () => void): Promise<unknown> {
     const { stream, signal } = this;
-    return this.sendTo(stream.outbox, text, authorize).then(() => stream.untilRoom(signal));
+    return this.sendTo(stream.sendQueue, text, authorize).then(() => stream.untilRoom(signal));
   }
 
   /** Writes `filler` at intervals, because proxies close a response that stays silent. */
   keepAliveWith(filler: string): void {
-    const { outbox } = this.stream;
+    const { sendQueue } = this.stream;
     this.keepAlive = this.clock.setTimer(this.modules.limits.pingMs, () => {
-      if (outbox.unsentBytes === 0) outbox.send([Buffer.from(filler)]);
+      if (sendQueue.unsentBytes === 0) sendQueue.send([Buffer.from(filler)]);
       this.keepAliveWith(filler);
     });
   }

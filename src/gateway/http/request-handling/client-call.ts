@@ -77,12 +77,12 @@ export class ClientCall {
    * Sends the text once the client's quota allows it. This must not be async, or it would keep the
    * text in memory while it waits.
    */
-  sendTo(outbox: SendQueue, text: string, authorize: () => void): Promise<void> {
+  sendTo(sendQueue: SendQueue, text: string, authorize: () => void): Promise<void> {
     // On a JSON socket, an empty frame would begin a message that may never end.
-    const frame = text === '' ? undefined : outbox.park([Buffer.from(text)]);
+    const frame = text === '' ? undefined : sendQueue.park([Buffer.from(text)]);
     return this.quota.throttleChunk(frame?.bytes ?? 0, authorize).then(() => {
       this.signal.throwIfAborted();
-      if (frame) outbox.send(frame);
+      if (frame) sendQueue.send(frame);
     });
   }
 

@@ -192,7 +192,7 @@ export class RequestDispatcher {
     if (hasBody) all['Content-Length'] = parked?.bytes ?? Buffer.byteLength(body);
     response.writeHead(status, Object.assign(all, headers));
     if (!hasBody || parked === undefined) return void response.end(hasBody ? body : undefined);
-    call!.stream.outbox.send(parked);
+    call!.stream.sendQueue.send(parked);
     call!.stream.whenSent(() => response.end());
   }
 
@@ -200,7 +200,7 @@ export class RequestDispatcher {
   private closeIfUnread({ response }: HttpExchange): void {
     if (response.destroyed || response.writableFinished) return;
     const { clock, responses: memory, limits } = this.modules;
-    new ResponseStream(response, { clock, memory }, limits).outbox.awaitCapacity();
+    new ResponseStream(response, { clock, memory }, limits).sendQueue.awaitCapacity();
   }
 
   private admitReader(call: AuthenticatedRequest): () => void {

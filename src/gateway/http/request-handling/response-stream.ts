@@ -6,7 +6,11 @@ import { copyIfSmallView } from '../../../base/bytes.ts';
 import type { Clock } from '../../../platform/clock.ts';
 import { Condition } from '../../../platform/timers.ts';
 import type { ResponseMemory } from '../../memory/response-memory.ts';
-import { type OutboxLimits, type OutgoingConnection, SendQueue } from '../../memory/send-queue.ts';
+import {
+  type SendQueueLimits,
+  type OutgoingConnection,
+  SendQueue,
+} from '../../memory/send-queue.ts';
 import { TlsBuffer } from '../../memory/tls-buffer.ts';
 
 /** A keep-alive socket keeps its buffer from one response to the next. */
@@ -15,7 +19,7 @@ const TLS_BUFFERS = new WeakMap<Socket, TlsBuffer>();
 export class ResponseStream implements OutgoingConnection {
   readonly remote: OutgoingConnection['remote'];
   readonly tlsBuffer: TlsBuffer | undefined;
-  readonly outbox: SendQueue;
+  readonly sendQueue: SendQueue;
   private readonly response: ServerResponse;
   private readonly flow: Condition;
   private writes = 0;
@@ -23,7 +27,7 @@ export class ResponseStream implements OutgoingConnection {
   constructor(
     response: ServerResponse,
     modules: { readonly clock: Clock; readonly memory: ResponseMemory },
-    { stallMsMax }: Pick<OutboxLimits, 'stallMsMax'>,
+    { stallMsMax }: Pick<SendQueueLimits, 'stallMsMax'>,
   ) {
     this.response = response;
     this.remote = { host: response.req.socket.remoteAddress };
@@ -35,12 +39,12 @@ export class ResponseStream implements OutgoingConnection {
       unsentBytesMax: Infinity,
       pushBytesMax: modules.memory.sliceBytes,
     };
-    this.outbox = new SendQueue(this, modules, limits, {
+    this.sendQueue = new SendQueue(this, modules, limits, {
       giveUp: () => response.destroy(),
       flowed: () => this.flow.notifyAll(),
     });
-    if (response.destroyed) this.outbox.stop();
-    else response.once('close', () => this.outbox.stop());
+    if (response.destroyed) this.sendQueue.stop();
+    else response.once('close', () => this.sendQueue.stop());
   }
 
   get bufferedBytes(): number {
@@ -65,21 +69,21 @@ export class ResponseStream implements OutgoingConnection {
 
   /** Returns undefined if there is room already. Disconnects a client that stops reading. */
   untilRoom(signal: AbortSignal): Promise<unknown> | undefined {
-    if (this.outbox.hasCapacityWith(0)) return undefined;
-    this.outbox.awaitCapacity();
-    return this.flow.wait({ until: () => this.outbox.hasCapacityWith(0), signal });
+    if (this.sendQueue.hasCapacityWith(0)) return undefined;
+    this.sendQueue.awaitCapacity();
+    return this.flow.wait({ until: () => this.sendQueue.hasCapacityWith(0), signal });
   }
 
   /** Calls `end` when the response has been given everything, unless it closes first. */
   whenSent(end: () => void): void {
-    if (this.outbox.isEmpty) return end();
-    void this.flow.wait({ until: () => this.outbox.isEmpty }).then(end);
+    if (this.sendQueue.isEmpty) return end();
+    void this.flow.wait({ until: () => this.sendQueue.isEmpty }).then(end);
   }
 
   private readonly written = (error?: Error | null): void => {
     this.writes -= 1;
-    if (error) return this.outbox.stop();
-    this.outbox.written();
+    if (error) return this.sendQueue.stop();
+    this.sendQueue.written();
     this.flow.notifyAll();
   };
 }

@@ -109,7 +109,7 @@ function pageResponse(
   if (isCacheable && call.headers['if-none-match']?.includes(tag) === true) {
     return { status: 304, type: '', body: '', headers };
   }
-  const parked = call.stream.outbox.park([body]);
+  const parked = call.stream.sendQueue.park([body]);
   const response = { status: 200, type, body: '', parked, headers };
   return call.quota.throttlePage(parked.bytes).then(() => response);
 }

@@ -66,7 +66,7 @@ function start(...replicas: readonly FakeReplica[]) {
       logger: SILENT_LOGGER,
       replicas: () => replicas as unknown as Replica[],
       clusterTime: {
-        now: () => Math.floor(clock.now()),
+        latestDate: () => Math.floor(clock.now()),
         ageOf: (dateMs: number) => clock.now() - dateMs,
       },
       metadataCaughtUp,
