@@ -34,6 +34,8 @@ export const SPARE_BYTES = 1024 * 1024;
  */
 const TICK_MS = 100;
 const TICKS = 20;
+/** A validator that takes longer than these ten seconds counts as an outage. */
+const VALIDATION_TICKS_MAX = 100;
 /** The objects of a waiting message, apart from its contents. */
 const MESSAGE_BYTES = 300;
 
@@ -63,6 +65,7 @@ export class Backlog {
   private expectedBytes = Infinity;
   private passedBytes = 0;
   private timer: Timer | undefined;
+  private skippedTicks = 0;
 
   constructor(budget: Budget) {
     this.budget = budget;
@@ -80,6 +83,12 @@ export class Backlog {
   grow(bytes: number): void {
     this.bytes += bytes;
     this.budget.waitingBytes += bytes;
+  }
+
+  /** Waits for the first call's validator. That time says nothing about the brokers' rate. */
+  validating(done: Promise<unknown>): Promise<unknown> {
+    this.skippedTicks = VALIDATION_TICKS_MAX;
+    return done.finally(() => (this.skippedTicks = 0));
   }
 
   /** `hasPassed` is false for a call that failed. */
@@ -100,6 +109,7 @@ export class Backlog {
       this.expectedBytes = this.passedBytes && this.passedBytes * windows;
       this.passedBytes = 0;
     }
-    this.timer = clock.setTimer(TICK_MS, () => this.measure((ticksLeft || TICKS) - 1));
+    const counted = (this.skippedTicks -= 1) < 0 ? 1 : 0;
+    this.timer = clock.setTimer(TICK_MS, () => this.measure((ticksLeft || TICKS) - counted));
   }
 }

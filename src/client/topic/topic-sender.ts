@@ -106,25 +106,23 @@ export class TopicSender {
     if (isPromise(encoded)) encoded.then(undefined, () => undefined);
     signal?.throwIfAborted();
     lifecycle.checkOpen('calls');
-    const waiting: WaitingCall<Message[], Result> = new WaitingCall(
-      shared.queueOf(this.topic),
-      WAITING_BYTES,
-      signal,
-      {
-        prepare: async () => {
-          if (isPromise(encoded))
-            await this.encodeInTime(Promise.race([encoded, waiting.left()]), startedMs);
-          if (!shared.isConnected) await this.connectInTime(waiting, startedMs, failure);
-          // The validator of a call that has left may never finish.
-          return waiting.hasLeft ? [] : encoded;
-        },
-        start: (messages) => call(shared.producer, messages),
-        left: () => {
-          calls.delete(waiting);
-          if (calls.size === 0) lifecycle.delete(this.waiting);
-        },
+    const queue = shared.queueOf(this.topic);
+    const waiting: WaitingCall<Message[], Result> = new WaitingCall(queue, WAITING_BYTES, signal, {
+      prepare: async () => {
+        if (isPromise(encoded))
+          await queue.backlog.validating(
+            this.encodeInTime(Promise.race([encoded, waiting.left()]), startedMs),
+          );
+        if (!shared.isConnected) await this.connectInTime(waiting, startedMs, failure);
+        // The validator of a call that has left may never finish.
+        return waiting.hasLeft ? [] : encoded;
       },
-    );
+      start: (messages) => call(shared.producer, messages),
+      left: () => {
+        calls.delete(waiting);
+        if (calls.size === 0) lifecycle.delete(this.waiting);
+      },
+    });
     calls.add(waiting);
     lifecycle.add(this.waiting);
     const accept = (messages: Message[]): void => {

@@ -227,7 +227,10 @@ test('a log is not marked as compacted if a repair from another replica begins d
     const options = { memoryBytes: 1 << 20, batchBytesMax: 1 << 20, deleteRetentionMs: 0 };
     const modules = {
       clock,
-      time: { latestDate: () => Math.floor(clock.now()), ageOf: (dateMs: number) => clock.now() - dateMs },
+      time: {
+        latestDate: () => Math.floor(clock.now()),
+        ageOf: (dateMs: number) => clock.now() - dateMs,
+      },
       hash: new SipHash(new Uint8Array(16)),
       rate: new CompactionThrottle(1e9, clock),
     };

@@ -117,3 +117,23 @@ it('an aborted send whose validator never finishes does not delay later ones', a
   await world.sim.run(Promise.all([outcome, kafka.topic('t').send({ value: 1 })]), 1000);
   expect(world.log().values).toEqual(['1']);
 });
+
+it.each([
+  { validationMs: 8000, isRefused: false },
+  { validationMs: 30_000, isRefused: true },
+])('sends behind a slow validator are refused only if it hangs: %o', async (expected) => {
+  const loaded = world.pause(expected.validationMs);
+  const validate = (value: unknown) => loaded.then(() => ({ value }));
+  const schema = { '~standard': { version: 1, validate } } as const;
+  const topic = world.kafka().topic('t', { schema, producer: SMALL });
+  const errors = new Set<string>();
+  const sends: Promise<unknown>[] = [];
+  for (let tick = 0; tick < 150; tick += 1) {
+    for (let count = 0; count < 10; count += 1) {
+      sends.push(topic.send({ value: tick }).catch(({ name }: Error) => errors.add(name)));
+    }
+    await world.sim.run(world.pause(100));
+  }
+  await world.sim.run(Promise.all(sends));
+  expect([...errors]).toEqual(expected.isRefused ? ['FlotillaBufferFull'] : []);
+});
