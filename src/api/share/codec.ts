@@ -68,9 +68,21 @@ function requestToWire(request: ShareRequest): WireRequest {
     case 'describe':
       return { describe: {} };
     case 'offsets':
-      return { offsets: { withRecords: request.withRecords ?? false } };
+      return {
+        offsets: {
+          withRecords: request.withRecords ?? false,
+          withFinished: request.withFinished ?? null,
+        },
+      };
     case 'set-offsets':
-      return { setOffsets: { partitions: [...request.partitions] } };
+      return {
+        setOffsets: {
+          partitions: request.partitions.map((one) => ({
+            ...one,
+            finished: [...(one.finished ?? [])],
+          })),
+        },
+      };
     case 'delete-offsets':
       return { deleteOffsets: topicsToWire(request.topics) };
     case 'fetch': {
@@ -123,11 +135,15 @@ function requestFromWire(wire: WireRequest): ShareRequest {
     };
   }
   if (wire.describe) return { kind: 'describe', groupId };
-  if (offsets) return { kind: 'offsets', groupId, withRecords: offsets.withRecords ?? false };
+  if (offsets) {
+    const withFinished = offsets.withFinished || undefined;
+    return { kind: 'offsets', groupId, withRecords: offsets.withRecords ?? false, withFinished };
+  }
   if (setOffsets) {
     const partitions = listOf(setOffsets.partitions, (one) => ({
       ...topicPartitionOf(one),
       offset: one.offset ?? 0,
+      finished: one.finished?.length ? one.finished : undefined,
       ...(one.topicId && { topicId: idOf(one.topicId) }),
     }));
     return { kind: 'set-offsets', groupId, partitions };
@@ -368,6 +384,7 @@ function progressToWire(one: PartitionProgress): WireProgress {
     isCompacted,
     delayed: one.delayed ?? null,
     idleMs: one.idleMs ?? null,
+    finished: [...(one.finished ?? [])],
   };
 }
 
@@ -386,6 +403,7 @@ function progressOf(wire: WireProgress): PartitionProgress {
     isCompacted: wire.isCompacted || undefined,
     delayed: wire.delayed || undefined,
     idleMs: wire.idleMs ?? undefined,
+    finished: wire.finished?.length ? wire.finished : undefined,
     ...topicPartitionOf(wire),
     topicId: idOf(wire.topicId),
     unfinished: wire.unfinished ?? 0,

@@ -152,6 +152,7 @@ export interface OffsetsRequest {
   readonly kind: 'offsets';
   readonly groupId: string;
   readonly withRecords?: boolean | undefined;
+  readonly withFinished?: boolean | undefined;
 }
 
 export interface OffsetsResponse {
@@ -171,7 +172,14 @@ export interface PartitionProgress extends TopicPartition {
   readonly isCompacted?: boolean | undefined;
   readonly delayed?: number | undefined;
   readonly idleMs?: number | undefined;
+  readonly finished?: FinishedRanges | undefined;
 }
+
+/**
+ * The records that a group has finished after its start offset: the first offset and the exclusive
+ * end of each range, in ascending order.
+ */
+export type FinishedRanges = readonly number[];
 
 /** The records that are running or could run now. This is the lag everywhere but in Kafka's API. */
 export function dueLagOf({ lag, delayed = 0 }: PartitionProgress): number | undefined {
@@ -226,6 +234,8 @@ export interface SetOffsetsRequest {
   readonly partitions: readonly (TopicPartition & {
     readonly offset: number;
     readonly topicId?: Uuid;
+    /** Applies only while the topic is being restored. */
+    readonly finished?: FinishedRanges | undefined;
   })[];
 }
 
@@ -368,8 +378,7 @@ export interface ReleaseRequest extends ShareMember {
  * retried: nothing is appended, so no other group is affected. The broker responds after it has
  * stored the change.
  *
- * Fails with POLICY_VIOLATION if the partition has too many unfinished records, or if the topic
- * could lose the records before a member receives them.
+ * Fails with POLICY_VIOLATION if the partition has too many unfinished records.
  */
 export interface RedeliverRequest extends TopicPartition {
   readonly kind: 'redeliver';

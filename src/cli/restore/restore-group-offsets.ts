@@ -13,6 +13,8 @@ import type { RestoredTopic, RestoreJob } from './restore-context.ts';
 const REWINDS_SHOWN_MAX = 20;
 const GROUPS_AT_ONCE = 8;
 const OFFSETS_PER_REQUEST = 100;
+/** A request ends with the partition whose finished ranges reach this number. */
+const RANGES_PER_REQUEST = 1000;
 /** The errors with which an older broker refuses to set the offsets of a group that has members. */
 const HAS_MEMBERS: ReadonlySet<string> = new Set([
   'UNKNOWN_MEMBER_ID',
@@ -35,25 +37,6 @@ export function warnOfRewinds({ warn }: RestoreJob, groups: readonly GroupPlan[]
   }
   if (rewound.length <= REWINDS_SHOWN_MAX) return;
   warn(`That affects ${countOf(rewound.length, 'group')} in all; --dry-run lists them.`);
-}
-
-/** A backup has only a queue's first unfinished job of each partition, such as a postponed one. */
-export function warnOfQueues(
-  { warn }: RestoreJob,
-  groups: readonly GroupPlan[],
-  topics: readonly RestoredTopic[],
-): void {
-  const endOf = ({ topic, partition }: Offset): number => {
-    const { heads, shifts } = topics.find(({ name }) => name === topic) ?? {};
-    return (heads?.[partition]?.end ?? 0) + (shifts?.[partition] ?? 0);
-  };
-  for (const { groupId, isShareGroup, offsets } of groups) {
-    const later = offsets.reduce((sum, one) => sum + Math.max(0, endOf(one) - one.offset - 1), 0);
-    if (!isShareGroup || later === 0) continue;
-    warn(
-      `The queue ${groupId} starts again at its first unfinished job in each partition, so it repeats those of the ${countOf(later, 'later job')} that it had finished.`,
-    );
-  }
 }
 
 /** Returns the number of groups whose offsets were restored. */
@@ -94,12 +77,10 @@ async function setOffsets(
   ids: ReadonlyMap<string, Uuid>,
 ): Promise<'set' | 'has-members' | 'other-type'> {
   try {
-    for (let first = 0; first < all.length; first += OFFSETS_PER_REQUEST) {
+    for (const part of inRequests(all)) {
       // Without the id, a coordinator whose metadata lags would take the offsets for those of the
       // deleted topic, and delete them with it.
-      const offsets = all
-        .slice(first, first + OFFSETS_PER_REQUEST)
-        .map((one) => ({ ...one, topicId: ids.get(one.topic)! }));
+      const offsets = part.map((one) => ({ ...one, topicId: ids.get(one.topic)! }));
       await use(async (broker) => {
         const { partitions } = await (isShareGroup
           ? broker.share({ kind: 'set-offsets', groupId, partitions: offsets })
@@ -124,4 +105,15 @@ async function setOffsets(
     );
     return 'other-type';
   }
+}
+
+function* inRequests(offsets: readonly Offset[]): Generator<Offset[], void, undefined> {
+  let [part, ranges]: [Offset[], number] = [[], 0];
+  for (const one of offsets) {
+    ranges += (one.finished?.length ?? 0) / 2;
+    if (part.push(one) < OFFSETS_PER_REQUEST && ranges < RANGES_PER_REQUEST) continue;
+    yield part;
+    [part, ranges] = [[], 0];
+  }
+  if (part.length > 0) yield part;
 }

@@ -30,7 +30,7 @@ import { removeStaleMembers } from './stale-members.ts';
 import { successorsOf, withSuccessorOffsets } from './successors.ts';
 import { isNameTaken, withFreeName } from './taken-name.ts';
 import { gapOf, olderVersionGap } from './undo.ts';
-import { restoreGroups, warnOfQueues, warnOfRewinds } from './restore-group-offsets.ts';
+import { restoreGroups, warnOfRewinds } from './restore-group-offsets.ts';
 import type { RestoredTopic, RestoreJob } from './restore-context.ts';
 import { restoreRecords } from './restore-partition-records.ts';
 import {
@@ -151,8 +151,6 @@ async function attempt(
     ? await removeStaleMembers(job, groupPlans, topics[0]!.name)
     : undefined;
   const groups = await restoreGroups(job, groupPlans, topics);
-  if (request.topic !== undefined)
-    warnOfQueues(job, groupPlans, [successors.at(-1)?.topic ?? topics].flat());
   const unfinished = requests.filter((_, at) => !states[at]!.isComplete);
   await mapConcurrently(unfinished, 1, (one) =>
     job.use((broker) =>

@@ -55,10 +55,17 @@ export async function withSuccessorOffsets(
         const { heads, shifts } = firstTopics.get(groupId)!;
         const before =
           offsets.get(partition)?.offset ?? (shifts?.[partition] ?? 0) + heads[partition]!.start;
-        const hasFinished = isNew || (await isAtEnd(job, previous, partition, before));
-        const offset = hasFinished ? topic.shifts[partition]! + one.offset : before;
+        // A queue's unfinished jobs do not keep it from reaching the end.
+        const skipped = offsets.get(partition)?.finished ?? [];
+        const reached = skipped.at(-1) ?? before;
+        const hasFinished = isNew || (await isAtEnd(job, previous, partition, reached));
+        const shift = topic.shifts[partition]!;
+        const later = (one.finished ?? []).map((bound) => shift + bound);
+        const offset = hasFinished && skipped.length === 0 ? shift + one.offset : before;
+        const between = skipped.length === 0 ? [] : [reached, shift + one.offset];
+        const finished = hasFinished ? [...skipped, ...between, ...later] : [];
         if (hasFinished || !offsets.has(partition))
-          offsets.set(partition, { ...one, offset, newest: offset });
+          offsets.set(partition, { ...one, offset, newest: offset, finished });
         if (!hasFinished) repeats += one.offset;
       }
       merged.set(groupId, { ...group, offsets: [...offsets.values()] });

@@ -124,13 +124,18 @@ async function offsetsOf(
   { broker, image }: ArchiveContext,
 ): Promise<GroupOffsets> {
   if (type === 'share') {
-    const response = await broker.share({ kind: 'offsets', groupId }).catch((error: unknown) => {
-      if (error instanceof BrokerError && error.errorName === 'GROUP_ID_NOT_FOUND')
-        return undefined;
-      throw error;
-    });
-    const offsets = (response?.partitions ?? []).flatMap(({ topicId, partition, startOffset }) =>
-      startOffset === undefined ? [] : { topicId, partition, offset: startOffset, metadata: '' },
+    const response = await broker
+      .share({ kind: 'offsets', groupId, withFinished: true })
+      .catch((error: unknown) => {
+        if (error instanceof BrokerError && error.errorName === 'GROUP_ID_NOT_FOUND')
+          return undefined;
+        throw error;
+      });
+    const offsets = (response?.partitions ?? []).flatMap(
+      ({ topicId, partition, startOffset: offset, finished }) =>
+        offset === undefined
+          ? []
+          : { topicId, partition, offset, metadata: '', ...(finished?.length && { finished }) },
     );
     return { groupId, isShareGroup: true, offsets };
   }

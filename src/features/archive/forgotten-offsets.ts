@@ -10,6 +10,7 @@ import { GroupImage } from '../groups/state/group-image.ts';
 import { encodeOffsetKey, encodeOffsetValue, type GroupRecord } from '../groups/state/records.ts';
 import {
   decodeDelivery,
+  deliveryFrom,
   encodeDelivery,
   progressOf,
 } from '../groups/state/share/persisted-delivery-state.ts';
@@ -22,6 +23,7 @@ import {
   planGroups,
   unarchivedPartitions,
   type GroupPlan,
+  type Offset,
   type TopicHeads,
 } from './format/safe-offsets.ts';
 import { ArchiveDamage, StoredPartition } from './format/stored-partition.ts';
@@ -140,11 +142,12 @@ function shareRecords(
   const { shares } = own;
   const records: GroupRecord[] = [];
   const topics = new Map(shares.all('topic', groupId));
-  for (const { topic, partition, offset } of offsets) {
+  for (const archived of offsets) {
+    const { topic, partition } = archived;
     const { topicId, partitions } = metadata.topic(topic)!;
     const name = partitionKey({ topicId, partition });
     const before = shares.all('partition', groupId).get(name)?.state;
-    const state = advanced(before, offset);
+    const state = advanced(before, archived);
     if (state === undefined) continue;
     const partitionCount = partitions.length;
     const known = topics.get(topicId);
@@ -168,14 +171,22 @@ function shareRecords(
 }
 
 /**
- * Returns a queue's state with the records before `offset` finished, or undefined to keep it. The
- * records that it has finished beyond that offset stay finished.
+ * Returns a queue's state with the archived progress, or undefined to keep it. The records that it
+ * has finished beyond that progress stay finished.
  */
-function advanced(state: Uint8Array | undefined, offset: number): Uint8Array | undefined {
+function advanced(
+  state: Uint8Array | undefined,
+  { offset, finished }: Offset,
+): Uint8Array | undefined {
   const stored = state && decodeDelivery(state);
-  if (stored !== undefined && progressOf(stored).startOffset >= offset) return undefined;
-  if (stored === undefined || stored.nextOffset <= offset)
-    return encodeDelivery({ nextOffset: offset, unfinished: [] });
+  const archived = deliveryFrom(offset, finished);
+  if (stored === undefined || stored.nextOffset < archived.nextOffset)
+    return encodeDelivery(archived);
+  const { startOffset } = progressOf(stored);
+  // A dead letter was retried after this state was written.
+  if (startOffset > offset && archived.unfinished.length > 0) return encodeDelivery(archived);
+  if (startOffset >= offset) return undefined;
+  if (stored.nextOffset === offset) return encodeDelivery(archived);
   // Some of the delayed records in the pages may still be due.
   if (stored.paged !== undefined) return undefined;
   const unfinished = stored.unfinished

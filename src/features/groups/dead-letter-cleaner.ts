@@ -3,11 +3,15 @@
  * that this broker leads. A log loses records only at its start, so the deletion ends at the first
  * record that no receipt for this topic names. That also makes it harmless in a topic that only
  * looks like a dead-letter topic, such as a copy of one.
+ *
+ * A queue's retried dead letter stays until its job has finished, because the job's topic can lose
+ * the record in the meantime (share/dead-letter-copies.ts).
  */
 import {
   DEAD_LETTER_HEADERS,
   SETTLED_HEADER,
   SETTLED_TOPIC_HEADER,
+  type PartitionProgress,
 } from '../../api/share/requests.ts';
 import { MalformedBytes } from '../../base/byte-reader.ts';
 import type { ClusterContext } from '../../cluster/context.ts';
@@ -16,10 +20,9 @@ import type { Topic } from '../../metadata/entities.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { RETRY_SOURCE_HEADER } from '../../model/retry-topic.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
-import { sleep } from '../../platform/timers.ts';
-import { baseOffsetAt, lastOffsetDeltaAt } from '../../record/batch-header.ts';
 import { CodecMissing } from '../../record/compression.ts';
-import { iterateRecords, type RecordView } from '../../record/iterate-records.ts';
+import type { RecordView } from '../../record/iterate-records.ts';
+import { boundsOf, failedJobIn, recordsOf, textOf, type FailedJob } from './stored-dead-letters.ts';
 
 type Modules = Pick<ClusterContext, 'self' | 'clock' | 'metadata' | 'lookup' | 'broker'>;
 
@@ -32,8 +35,7 @@ interface Scanned {
 
 /** The unsettled dead letters that one pass keeps track of. The next pass continues after them. */
 const TRACKED_MAX = 100_000;
-const FETCH_BYTES = 256 * 1024;
-const decoder = new TextDecoder();
+const NO_GROUP: ReadonlySet<string> = new Set(['GROUP_ID_NOT_FOUND', 'INVALID_GROUP_ID']);
 
 export class DeadLetterCleaner {
   private readonly modules: Modules;
@@ -71,55 +73,79 @@ export class DeadLetterCleaner {
     const { metadata } = this.modules;
     const broker = this.modules.broker();
     const tp = { topic: name, partition };
-    const { offset: start = 0 } = await broker.listOffsets({ ...tp, at: { kind: 'earliest' } });
-    const { offset: end = 0 } = await broker.listOffsets({ ...tp, at: { kind: 'latest' } });
+    const { start, end } = await boundsOf(this.modules, tp);
     if (last?.start === start && !(await this.hasReceipt(tp, last.end, end))) {
       return { start, end: Math.max(last.end, end) };
     }
-    const open = new Set<number>();
+    const open = new Map<number, FailedJob | undefined>();
+    // Read after `end`, so that it includes the retry of every receipt in this pass.
+    const progress = new Map<string, readonly PartitionProgress[]>();
     let untracked = end;
+    /** The first settled dead letter whose job is unfinished. */
+    let retried = Infinity;
     let hasDefaultName = name.endsWith('.parked');
-    for await (const record of this.recordsOf(tp, start, end)) {
+    for await (const record of recordsOf(this.modules, tp, start, end)) {
       hasDefaultName ||= name === `dlq.${textOf(record, DEAD_LETTER_HEADERS.group)}`;
       const receipt = receiptIn(record);
       // The receipts of 0.13.0 name no topic.
       const isOwn = receipt?.topic === undefined ? hasDefaultName : receipt.topic === name;
       const settled = isOwn ? receipt?.offsets : undefined;
       if (settled === undefined && record.offset < untracked) {
-        if (isDeadLetter(record) && open.size < TRACKED_MAX) open.add(record.offset);
+        if (isDeadLetter(record) && open.size < TRACKED_MAX)
+          open.set(record.offset, failedJobIn(record));
         else untracked = record.offset;
         if (untracked === start) return { start, end: Infinity };
       }
-      for (const offset of settled ?? []) open.delete(offset);
+      for (const offset of settled ?? []) {
+        const job = open.get(offset);
+        open.delete(offset);
+        if (job === undefined || offset > retried) continue;
+        if (!progress.has(job.groupId))
+          progress.set(job.groupId, await this.progressOf(job.groupId));
+        if (isUnfinished(job, progress.get(job.groupId)!)) retried = offset;
+      }
       if (open.size === 0 && untracked < end) break;
     }
-    const [kept = untracked] = open;
+    const [firstOpen = untracked] = open.keys();
+    const kept = Math.min(firstOpen, retried);
     if (kept > start && metadata.image.topic(name)?.topicId === topicId) {
       await broker.deleteRecords({ ...tp, beforeOffset: kept });
     }
-    // The receipts of untracked dead letters were not noted, so the next pass must read them again.
-    return { start: kept, end: open.size === 0 ? kept : end };
+    // The receipts of untracked dead letters were not noted, and a job finishes without a receipt, so
+    // the next pass must read those again.
+    return { start: kept, end: open.size === 0 || kept === retried ? kept : end };
   }
 
   private async hasReceipt(tp: TopicPartition, from: number, end: number): Promise<boolean> {
-    for await (const record of this.recordsOf(tp, from, end)) if (receiptIn(record)) return true;
+    for await (const record of recordsOf(this.modules, tp, from, end))
+      if (receiptIn(record)) return true;
     return false;
   }
 
-  private async *recordsOf(tp: TopicPartition, from: number, end: number) {
-    const { broker, clock } = this.modules;
-    for (let offset = from; offset < end;) {
-      const request = { ...tp, offset, bytesMin: 0, bytesMax: FETCH_BYTES, waitMsMax: 0 };
-      const { batches } = await broker().fetch(request);
-      if (batches.length === 0) throw new BrokerError('OFFSET_OUT_OF_RANGE');
-      for (const batch of batches) {
-        for (const record of iterateRecords(batch)) if (record.offset >= offset) yield record;
-        offset = baseOffsetAt(batch) + lastOffsetDeltaAt(batch) + 1;
-      }
-      // A fetch from the cache would not let other work run.
-      await sleep(clock, 1);
+  private async progressOf(groupId: string): Promise<readonly PartitionProgress[]> {
+    try {
+      const request = { kind: 'offsets', groupId, withFinished: true } as const;
+      return (await this.modules.broker().share(request)).partitions;
+    } catch (error) {
+      // The group was deleted, or no group can have this id.
+      const isGone = error instanceof BrokerError && NO_GROUP.has(error.errorName);
+      if (isGone) return [];
+      throw error;
     }
   }
+}
+
+function isUnfinished(
+  { topic, partition, offset }: FailedJob,
+  progress: readonly PartitionProgress[],
+): boolean {
+  const {
+    startOffset = 0,
+    nextOffset = 0,
+    finished = [],
+  } = progress.find((one) => one.topic === topic && one.partition === partition) ?? {};
+  const isInRange = finished.findLastIndex((bound) => bound <= offset) % 2 === 0;
+  return offset >= startOffset && offset < nextOffset && !isInRange;
 }
 
 /** The last case is a topic that a consumer has created for `retryLater.parkIn`. */
@@ -151,9 +177,4 @@ function receiptIn(
       .map(Number),
     topic,
   };
-}
-
-function textOf({ headers }: RecordView, name: string): string | undefined {
-  const value = headers.find(({ key }) => key === name)?.value;
-  return value ? decoder.decode(value) : undefined;
 }

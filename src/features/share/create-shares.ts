@@ -1,6 +1,4 @@
 /** Wires up the share group components with this broker's settings. */
-import { isCompacted } from '../../metadata/cleanup-policy.ts';
-import { topicConfigOf } from '../../metadata/topic-configs.ts';
 import { groupConfigOf } from '../../metadata/group-configs.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { NodeId } from '../../model/ids.ts';
@@ -16,6 +14,7 @@ import type { FetchObserver } from '../../cluster/replicas/partition-service.ts'
 import { rejectReadWhileRestoring } from '../../cluster/replicas/write-checks.ts';
 import { coordinatorAccess } from './share-coordinator-client.ts';
 import { LeaderPartitions } from './leader-partitions.ts';
+import { DeadLetterCopies } from './dead-letter-copies.ts';
 import { sendDeadLetters } from './dead-letter-sender.ts';
 import { RecentBatches } from './batch-cache.ts';
 import { remoteLeader } from './remote-leader.ts';
@@ -47,6 +46,7 @@ export function createShares(
     recent: new RecentBatches(config.shares.shareCache),
     nextStamp: () => (stamp += 1),
     sendDeadLetters: (topic, from, records) => sendDeadLetters(post, topic, { from, records }),
+    copiesOf: (place) => new DeadLetterCopies({ ...post, clock }, place),
     ended: countEndings(cluster.meter),
     lost: countLosses(cluster.meter),
     // A fetch response might be forwarded to another broker, so it must fit into one frame. The
@@ -66,12 +66,6 @@ export function createShares(
     ...findLeaders(cluster),
     led,
     configOf,
-    removesRecords: (name) => {
-      const topic = metadata.image.topic(name);
-      if (topic === undefined) return false;
-      const set = topicConfigOf(topic.configs, cluster.defaults.config);
-      return isCompacted(set) || set.retentionMs >= 0 || set.retentionBytes >= 0;
-    },
     coordinators,
     idleGroups: () =>
       groups.runtime.shards.flatMap(({ activeCoordinator, image: { shares } }) =>

@@ -15,6 +15,7 @@ import { BatchBuilder, type NewRecord } from '../../record/batch-builder.ts';
 import { BATCH_HEADER_BYTES, replaceRecords } from '../../record/batch-header.ts';
 import { CodecMissing, compressAgainInBackground, GZIP } from '../../record/compression.ts';
 import type { RecordView } from '../../record/iterate-records.ts';
+import type { DeadLetterCopies } from './dead-letter-copies.ts';
 import type { DeliveryTracker, Unfinished } from './state/delivery-tracker.ts';
 import { DEAD_LETTER_HEADERS, SOURCE_TIMESTAMP_HEADER } from '../../api/share/requests.ts';
 import { reasonFor } from '../groups/state/share/persisted-delivery-state.ts';
@@ -27,6 +28,7 @@ export interface LetterSource extends TopicPartition {
   readonly destination: () => Promise<GroupConfig['share']['deadLetters']>;
   /** Returns undefined if the log no longer has the record. */
   readonly recordAt: (offset: number) => Promise<RecordView | undefined>;
+  readonly copies: DeadLetterCopies;
   /**
    * Produces the batch to `topic`. Resolves when a majority of the replicas have it and it is
    * committed.
@@ -66,7 +68,7 @@ export class DeadLetterWriter {
   }
 
   private async run(): Promise<void> {
-    const { delivery, clock, isOpen } = this.source;
+    const { delivery, copies, clock, isOpen } = this.source;
     for (let failures = 0; isOpen();) {
       // After a failure, write one at a time, because a single dead letter may be the cause.
       const due = first(delivery.letters(), failures === 0 ? LETTERS_MAX : 1);
@@ -78,11 +80,13 @@ export class DeadLetterWriter {
         this.source.changed();
       } catch (error) {
         this.report(error);
+        copies.forget();
         delivery.postponeLetter(due[0]![0]);
         await sleep(clock, backoffMs(failures, RETRY_BACKOFF));
         failures += 1;
       }
     }
+    copies.forget();
     this.isRunning = false;
   }
 
@@ -99,7 +103,9 @@ export class DeadLetterWriter {
     const builder = new BatchBuilder();
     const written: number[] = [];
     for (const [offset, unfinished] of due) {
-      const record = destination.copiesRecord ? await source.recordAt(offset) : undefined;
+      const record = destination.copiesRecord
+        ? await this.recordOf(offset, unfinished, destination.topic)
+        : undefined;
       const bytes = (record?.key?.length ?? 0) + (record?.value?.length ?? 0);
       if (written.length > 0 && builder.sizeBytes + bytes > BATCH_BYTES_MAX) break;
       builder.append(letterOf(source, offset, unfinished, record));
@@ -108,6 +114,17 @@ export class DeadLetterWriter {
     const batch = await compressedIfLarge(builder.finish());
     await source.post(destination.topic, batch);
     return written;
+  }
+
+  private async recordOf(
+    offset: number,
+    { isRetried }: Unfinished,
+    topic: string,
+  ): Promise<RecordView | undefined> {
+    const { delivery, copies, recordAt } = this.source;
+    const record = await recordAt(offset);
+    if (record !== undefined || !isRetried) return record;
+    return copies.read(topic, offset, () => Array.from(delivery.letters(), ([waiting]) => waiting));
   }
 
   private report(error: unknown): void {

@@ -42,6 +42,7 @@ import {
   type StoredDelivery,
 } from '../groups/state/share/persisted-delivery-state.ts';
 import { acquire, type FetchedRecords } from './acquire-records.ts';
+import type { DeadLetterCopies } from './dead-letter-copies.ts';
 import { DeadLetterWriter } from './dead-letter-writer.ts';
 import { BatchReader, type RecentBatches } from './batch-cache.ts';
 import type { CallCoordinator, PreparedWrite, StatePersister, Writer } from './state-persister.ts';
@@ -76,6 +77,7 @@ export interface SharePartitionModules {
     from: TopicPartition,
     batch: Uint8Array,
   ) => Promise<void>;
+  readonly copiesOf: (place: SharePartitionKey) => DeadLetterCopies;
   readonly ended: (ending: Ending) => void;
   readonly lost: (how: Loss, count: number) => void;
 }
@@ -500,6 +502,7 @@ export class SharePartition implements Writer {
       isOpen: () => this.isCurrent,
       destination: async () => (await this.currentConfig()).deadLetters,
       recordAt: (offset) => this.recordAt(offset),
+      copies: modules.copiesOf(place),
       post: (topic, batch) => modules.sendDeadLetters(topic, place, batch),
       changed: () => this.changed(),
       failed: (obstacle) => this.warn('dead-letters-failed', obstacle),

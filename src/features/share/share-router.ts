@@ -14,7 +14,6 @@ import { withTimeout } from '../../platform/timers.ts';
 import {
   memberKey,
   type AcknowledgeRequest,
-  type DescribeResponse,
   type FetchRequest,
   type OffsetsResponse,
   type PartitionOutcome,
@@ -47,8 +46,6 @@ export interface ShareRouterModules extends ShareFetchSessionModules {
   readonly metadata: Pick<MetadataPartition, 'image'>;
   readonly metadataCaughtUp: () => Promise<void>;
   readonly configOf: (groupId: string) => GroupConfig['share'];
-  /** True if retention or compaction removes records from the topic. */
-  readonly removesRecords: (topic: string) => boolean;
   /** Returns the partition's leader, or throws a BrokerError. */
   readonly leaderOf: (tp: SharedPartition) => NodeId;
   readonly coordinators: CoordinatorAccess;
@@ -203,18 +200,7 @@ export class ShareRouter {
 
   private async redeliver(request: RedeliverRequest): Promise<ShareResponse> {
     checkRedeliver(request);
-    const { groupId, topic } = request;
-    const { coordinators, removesRecords, leaderAt, leaderOf } = this.modules;
-    // The record keeps its age, so it may have little time left to wait for a member.
-    if (removesRecords(topic)) {
-      const group = await coordinators.anywhere(groupId, { kind: 'describe', groupId });
-      if (!(group as DescribeResponse).members.some(({ topics }) => topics.includes(topic))) {
-        throw new BrokerError(
-          'POLICY_VIOLATION',
-          `No worker of group "${groupId}" reads ${topic} now, and retention or compaction could remove the records before one does. Start a worker, then retry again.`,
-        );
-      }
-    }
+    const { leaderAt, leaderOf } = this.modules;
     await leaderAt(leaderOf(request)).redeliver(request);
     return { kind: 'redeliver' };
   }
@@ -237,12 +223,13 @@ export class ShareRouter {
         obstacle: problemOf(error).message,
       }),
     });
-    // A leader of an older version drops `delayed`.
+    // A leader of an older version drops `delayed` and `finished`.
     return {
       kind: 'offsets',
       partitions: partitions.map((one, at) => ({
         ...one,
         delayed: stored.partitions[at]!.delayed,
+        finished: stored.partitions[at]!.finished,
       })),
     };
   }

@@ -681,14 +681,36 @@ test.each(['a record', 'a scheduled record', 'a record after the first check', '
     }),
 );
 
-test('the undo warns that a queue repeats the jobs behind an unfinished one', () =>
+test('after the undo, a queue runs its unfinished jobs and no finished one', () =>
   withJobs(async (world, topic) => {
-    const [first] = await valuesOf(world, 'jobs');
-    expect(await new BrokerClient(world, 1).work([first as string])).toHaveLength(19);
+    const jobs = (await valuesOf(world, 'jobs')) as string[];
+    const unfinished = [jobs[0]!, jobs[7]!, jobs[19]!];
+    expect(await new BrokerClient(world, 1).work(unfinished)).toHaveLength(17);
     await world.broker.deleteTopic('jobs');
     await world.restore({ topic });
-    expect(world.warnings).toEqual([expect.stringMatching(/queue workers .* 19 later jobs/)]);
+    expect(await new BrokerClient(world, 1).work()).toEqual(unfinished);
+    expect(world.warnings).toEqual([]);
   }));
+
+test.each([0, 3])(
+  'after the undo, a queue runs only its waiting retry, also with %i jobs in a new topic',
+  (count) =>
+    withJobs(async (world, topic) => {
+      const jobs = await valuesOf(world, 'jobs');
+      expect(await new BrokerClient(world, 1).work()).toHaveLength(20);
+      const retry = { kind: 'redeliver', groupId: 'workers', ...JOBS, offsets: [2] } as const;
+      await world.useGateway((one) => one.share(retry));
+      await world.broker.deleteTopic('jobs');
+      if (count > 0) {
+        await world.create('jobs');
+        await world.fill('jobs', count);
+        expect(await new BrokerClient(world, 1).work()).toHaveLength(count);
+      }
+      expect(await world.restore({ topic })).not.toHaveProperty('as');
+      expect(await new BrokerClient(world, 1).work()).toEqual([jobs[2]]);
+      expect(world.warnings.join()).not.toContain('repeats');
+    }),
+);
 
 test('a restore whose topic is deleted says so, and does not blame the members of a group', () =>
   withJobs(async (world, topic) => {

@@ -363,6 +363,24 @@ test.each([0, 10])(
     }),
 );
 
+test('after a recovery, a queue runs the retry that a newer catalog has, and no finished job', () =>
+  withArchive(THREE, async (world) => {
+    const client = new BrokerClient(world, 1);
+    await world.create('jobs');
+    await client.send('jobs', 'a', 'b');
+    await client.work();
+    await world.sleep(1000);
+    world.cluster.kill(3);
+    await client.send('jobs', 'c', 'd');
+    await client.work();
+    const retry = { kind: 'redeliver', groupId: 'workers', ...JOBS, offsets: [0] } as const;
+    await world.useGateway((one) => one.share(retry));
+    await world.caughtUp('jobs');
+    await world.sleep(3000);
+    await recoverWithBroker3(world);
+    expect(await new BrokerClient(world, 3).work()).toEqual(['a']);
+  }));
+
 test('a recovery takes no permission or offset from a catalog that is older than the survivor', () =>
   withArchive(THREE, async (world) => {
     await world.create('jobs');

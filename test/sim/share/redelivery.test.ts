@@ -86,26 +86,60 @@ it('a retry right after a seek is not lost with the state that the seek has repl
     expect(await work(world)).toEqual(['a', 'b']);
   }));
 
-it.each([
-  ['retention.ms', '3600000'],
-  ['retention.bytes', '1000000'],
-  ['cleanup.policy', 'compact'],
-])('a retry needs a running worker if the topic has %s=%s', (name, value) =>
+const CLEANS_OFTEN = { 'log.retention.check.interval.ms': 1000, 'log.cleaner.backoff.ms': 200 };
+
+it.each<[string, Record<string, string>, (world: QueueWorld) => Promise<unknown>]>([
+  ['retention', { 'retention.ms': '120000' }, ({ cluster }) => cluster.sleep('60s')],
+  [
+    'compaction',
+    { 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': '0.01' },
+    async ({ kafka, cluster }) => {
+      for (const key of ['k', 'x', 'y']) {
+        await kafka.topic(topic).send({ key, value: 2 });
+        await cluster.sleep('5s');
+      }
+    },
+  ],
+])('a waiting retry whose record %s removes is a dead letter again', (_, configs, remove) =>
   withQueue(
     async (world) => {
-      const { admin, kafka } = world;
-      await admin.createTopics({ topics: [{ topic, configEntries: [{ name, value }] }] });
+      const { admin, kafka, cluster } = world;
+      const configEntries = Object.entries({ ...configs, 'segment.ms': '1000' }).map(
+        ([name, value]) => ({ name, value }),
+      );
+      await admin.createTopics({ topics: [{ topic, configEntries }] });
       await kafka.topic(topic).send({ key: 'k', value: 1 });
       await work(world, { rejects: true });
-      await expect(admin.retryDeadLetters({ groupId })).rejects.toThrow('Start a worker');
-      const working = work(world);
-      await world.cluster.sleep('2s');
       expect((await admin.retryDeadLetters({ groupId })).retried).toHaveLength(1);
-      expect(await working).toEqual(['1']);
+      // The leader unloads the partition, and the cleaner has several passes.
+      await cluster.sleep('90s');
+      expect(await admin.listDeadLetters({ groupId })).toEqual([]);
+      await remove(world);
+      expect(await work(world)).not.toContain('1');
+      const letters = await admin.listDeadLetters({ groupId, withRecords: true });
+      expect(letters.map(({ record }) => String(record?.value))).toEqual(['1']);
+      const appended = { groupId, appendToSource: true, trustCopies: true };
+      expect((await admin.retryDeadLetters(appended)).retried).toHaveLength(1);
+      expect(await work(world)).toEqual(['1']);
     },
-    { topics: {} },
+    { topics: {}, config: CLEANS_OFTEN },
   ),
 );
+
+it('the brokers delete a retried dead letter once its job has finished', () =>
+  withQueue(
+    async (world) => {
+      const firstOffset = async () => {
+        await world.cluster.sleep('10s');
+        return Number((await world.admin.fetchTopicOffsets(QUEUE.deadLetters))[0]!.low);
+      };
+      await retryWithoutWorker(world);
+      expect(await firstOffset()).toBe(0);
+      await work(world);
+      expect(await firstOffset()).toBeGreaterThanOrEqual(2);
+    },
+    { config: CLEANS_OFTEN },
+  ));
 
 it('a redelivered record precedes later unfinished ones, and a repeated request adds nothing', () =>
   onShareStage({}, async (queue, stage) => {

@@ -24,6 +24,8 @@ const GROUP = z.object({
       offset: count,
       metadata: z.string(),
       keyLimit: z.string().optional(),
+      /** A share group's `FinishedRanges`. Absent if an older version wrote the catalog. */
+      finished: z.array(count).readonly().optional(),
     }),
   ),
 });

@@ -1,4 +1,5 @@
 /** The group offsets that a restore or a recovery may take from the catalogs without skipping records. */
+import type { FinishedRanges } from '../../../api/share/requests.ts';
 import type { Topic } from '../../../metadata/entities.ts';
 import { showTopicPartition, type TopicPartition } from '../../../model/topic-partition.ts';
 import type { Catalog, GroupOffsets } from './catalog.ts';
@@ -18,6 +19,7 @@ export interface Offset extends TopicPartition {
   readonly offset: number;
   readonly metadata: string;
   readonly keyLimit?: string;
+  readonly finished?: FinishedRanges | undefined;
   /** The offset in the newest catalog. */
   readonly newest: number;
 }
@@ -45,17 +47,52 @@ export function planGroups(
       // Use the group's offset from the older catalog (`safe`), or the log start offset if that
       // catalog has none. But if the group was later rewound to a lower offset, use the offset from
       // the newest catalog.
-      const { offset = start, metadata = '' } = earlier.get(keyOf(latest)) ?? {};
+      const before = earlier.get(keyOf(latest));
+      const { offset = start, metadata = '' } = before ?? {};
       const chosen = latest.offset <= offset ? latest : { offset, metadata };
       const clamped = { offset: clamp(chosen.offset), newest: clamp(latest.offset) };
       const limit = keyLimit === undefined ? {} : { keyLimit };
-      return [{ topic: topic.name, partition, metadata: chosen.metadata, ...clamped, ...limit }];
+      const finished = before ? finishedInBoth(before, latest).map(clamp) : [];
+      const skipped = finished.length === 0 ? {} : { finished };
+      return [
+        {
+          topic: topic.name,
+          partition,
+          metadata: chosen.metadata,
+          ...clamped,
+          ...limit,
+          ...skipped,
+        },
+      ];
     });
     return offsets.length === 0 ? [] : { ...group, offsets };
   });
 }
 
-function keyOf({ topicId, partition }: GroupOffsets['offsets'][number]): string {
+type ArchivedOffset = GroupOffsets['offsets'][number];
+
+/**
+ * The ranges after the lower start offset that are finished in both catalogs. A job that only the
+ * newer one has finished may have lost its output, and one that only the older has was retried.
+ */
+function finishedInBoth(older: ArchivedOffset, newer: ArchivedOffset): FinishedRanges {
+  const boundsOf = ({ offset, finished = [] }: ArchivedOffset) => [
+    Math.min(older.offset, newer.offset),
+    offset,
+    ...finished,
+  ];
+  const [a, b] = [boundsOf(older), boundsOf(newer)];
+  const both: number[] = [];
+  for (let [i, j] = [0, 0]; i + 1 < a.length && j + 1 < b.length;) {
+    const [first, end] = [Math.max(a[i]!, b[j]!), Math.min(a[i + 1]!, b[j + 1]!)];
+    if (first < end) both.push(first, end);
+    if (end === a[i + 1]) i += 2;
+    else j += 2;
+  }
+  return both;
+}
+
+function keyOf({ topicId, partition }: ArchivedOffset): string {
   return `${topicId}/${partition}`;
 }
 

@@ -6,7 +6,8 @@
  *       ^            |-------> archiving --dead letter--> finished
  *       +- delayed <-+ release, end of the lock or of the connection
  *
- * An operator's retry of a dead letter makes a finished record available again (`redeliver`).
+ * An operator's retry of a dead letter makes a finished record available again (`redeliver`). If
+ * that record leaves the log before it has finished, it is archived again.
  *
  * The tracker holds only the unfinished records and limits their number, so one slow record does
  * not stall the partition. In Kafka, a slow record can stall it, because delivery cannot get more
@@ -141,6 +142,7 @@ type Entry = { -readonly [Field in keyof Unfinished]: Unfinished[Field] } & {
  * that fetch's number. It never releases locks with this value.
  */
 const NO_FETCH = -1;
+const REMOVED_REASON = 'The record was removed from its topic before its retry had finished.';
 
 export class DeliveryTracker {
   /** The offset at which new deliveries continue. No record at or after it has been delivered. */
@@ -192,10 +194,10 @@ export class DeliveryTracker {
       return part.unfinished.map((one) => ({ ...one, dueInMs: (one.dueInMs ?? 0) - elapsedMs }));
     });
     for (const range of ranges.toSorted((a, b) => a.firstOffset - b.firstOffset)) {
-      const { attempts, silence, reason, isArchiving, memberId, dueInMs } = range;
+      const { attempts, silence, reason, isRetried, isArchiving, memberId, dueInMs } = range;
       for (let offset = range.firstOffset; offset <= range.lastOffset; offset += 1) {
         const entry = this.add(offset);
-        Object.assign(entry, { attempts, silence, reason });
+        Object.assign(entry, { attempts, silence, reason, isRetried });
         if (attempts > 0 || this.pages.has(offset)) entry.dueAtMs = nowMs + dueInMs;
         if (isArchiving) this.move(offset, entry, 'archiving');
         else if (dueInMs > 0) this.delay(offset, entry, nowMs + dueInMs);
@@ -286,6 +288,7 @@ export class DeliveryTracker {
       invariant(!this.archiving.has(offset), 'an archiving record is not redelivered');
       if (offset >= this.nextOffset || this.entries.has(offset)) continue;
       const entry = this.add(offset);
+      entry.isRetried = true;
       this.delay(offset, entry, nowMs);
       entry.changedIn = this.version + 1;
     }
@@ -298,6 +301,7 @@ export class DeliveryTracker {
 
   /** Called when compaction has removed the record. */
   remove(offset: number): void {
+    if (this.archiveIfRetried(offset)) return;
     this.finish(offset);
     this.noteRemoved(offset, 1);
   }
@@ -341,7 +345,7 @@ export class DeliveryTracker {
     let [first, count] = [this.nextOffset, Math.max(0, logStart - this.nextOffset)];
     for (const [offset, { state }] of this.entries) {
       if (offset >= logStart) break;
-      if (state === 'archiving') continue;
+      if (state === 'archiving' || this.archiveIfRetried(offset)) continue;
       // Count the record as lost, even if a member is still processing it. If that member fails or
       // postpones the record, it cannot be redelivered, because it is no longer in the log.
       [first, count] = [Math.min(first, offset), count + 1];
@@ -481,7 +485,7 @@ export class DeliveryTracker {
     const nowMs = clock.monotonic();
     for (const offset of [...offsets].sort((a, b) => a - b)) {
       const entry = this.entries.get(offset)!;
-      const { state, silence, reason, attempts: begun, lease } = entry;
+      const { state, silence, reason, isRetried, attempts: begun, lease } = entry;
       const memberId = lease?.isKept ? lease.holder.memberId : undefined;
       const dueInMs =
         state === 'delayed' ? Math.max(1, Math.ceil(entry.untilMs - nowMs)) : undefined;
@@ -494,6 +498,7 @@ export class DeliveryTracker {
         last.isArchiving === isArchiving &&
         last.memberId === memberId &&
         last.dueInMs === dueInMs &&
+        last.isRetried === isRetried &&
         last.silence === silence &&
         last.reason === reason;
       if (isAlike) last.lastOffset = offset;
@@ -504,6 +509,7 @@ export class DeliveryTracker {
           lastOffset,
           attempts,
           isArchiving,
+          isRetried,
           silence,
           reason,
           memberId,
@@ -612,12 +618,25 @@ export class DeliveryTracker {
     entry.changedIn = this.version += 1;
   }
 
+  /** Called for a record that has left the log. Returns true if it will be a dead letter again. */
+  private archiveIfRetried(offset: number): boolean {
+    const entry = this.entries.get(offset);
+    if (!entry?.isRetried || !this.modules.rules().hasDeadLetters) return false;
+    Object.assign(entry, { silence: undefined, reason: REMOVED_REASON });
+    this.move(offset, entry, 'archiving');
+    entry.changedIn = this.version += 1;
+    this.pages.remove(offset, this.version);
+    this.unpaged.set(offset, entry);
+    return true;
+  }
+
   private add(offset: number): Entry {
     const entry: Entry = {
       state: 'acquired',
       attempts: 0,
       silence: undefined,
       reason: undefined,
+      isRetried: undefined,
       lease: undefined,
       untilMs: 0,
       acquiredAtMs: 0,

@@ -23,9 +23,12 @@ import {
 import {
   decodeDelivery,
   decodePages,
+  deliveryFrom,
   encodeDelivery,
+  finishedIn,
   progressOf,
   reasonFor,
+  unfinishedIn,
   type EncodedPage,
   type StoredRange,
 } from './persisted-delivery-state.ts';
@@ -45,6 +48,8 @@ const POSITION_BYTES_MAX = 120;
 const TOPIC_BYTES_MAX = 400;
 /** The maximum size of the tombstone of a page, excluding the group id. */
 const PAGE_TOMBSTONE_BYTES_MAX = 55;
+/** The maximum size of a restored range of unfinished records. */
+const RANGE_BYTES_MAX = 25;
 /** The part of the coordinator's state that the delayed records of one group may fill. */
 const PAGES_SHARE_MAX = 0.5;
 
@@ -102,7 +107,7 @@ export function writeStates(share: ShareStep, writes: readonly StateWrite[]): Wr
 
 export function showOffsets(
   share: ShareStep,
-  { withRecords = false }: ShareRequestOf<'offsets'>,
+  { withRecords = false, withFinished = false }: ShareRequestOf<'offsets'>,
 ): ShareResponseOf<'offsets'> {
   share.requireGroup();
   const partitions: PartitionProgress[] = [];
@@ -115,7 +120,15 @@ export function showOffsets(
       const own = pages.get(partitionKey(place)) ?? [];
       const progress = state && progressIn(state, withRecords ? own : undefined);
       const delayed = state && backlogOf(state, own, date).delayed;
-      partitions.push({ ...place, unfinished: 0, ...progress, ...(delayed && { delayed }) });
+      const finished =
+        withFinished && state && finishedIn({ ...decodeDelivery(state), pages: decodePages(own) });
+      partitions.push({
+        ...place,
+        unfinished: 0,
+        ...progress,
+        ...(delayed && { delayed }),
+        ...(finished && { finished }),
+      });
     }
   }
   return { kind: 'offsets', partitions };
@@ -129,9 +142,7 @@ function progressIn(
   const stored = decodeDelivery(state);
   const progress = { ...progressOf(stored), removed: stored.removed };
   if (pages === undefined) return progress;
-  const unfinished = [stored, ...decodePages(pages).values()]
-    .flatMap((part) => part.unfinished)
-    .toSorted((a, b) => a.firstOffset - b.firstOffset);
+  const unfinished = unfinishedIn({ ...stored, pages: decodePages(pages) });
   const records = unfinished.slice(0, RECORD_RANGES_SHOWN_MAX).map((range) => ({
     firstOffset: range.firstOffset,
     lastOffset: range.lastOffset,
@@ -173,7 +184,8 @@ export function setOffsets(
     const topicId = share.clusterContext.topic(topic)?.topicId;
     return sum + ((topicId && pages.get(partitionKey({ topicId, partition }))?.length) || 0);
   }, 0);
-  requireOneBatch(share, lastAt.size, topicCount, pageCount);
+  const bounds = request.partitions.reduce((sum, { finished = [] }) => sum + finished.length, 0);
+  requireOneBatch(share, lastAt.size, topicCount, pageCount, bounds / 2);
   const partitions = request.partitions.map((wanted, at): PartitionOutcome => {
     const { topic, partition, offset } = wanted;
     const { topicId, partitionCount = 0 } = share.clusterContext.topic(topic) ?? {};
@@ -191,7 +203,9 @@ export function setOffsets(
       const begun = known ?? { name: topic, oldPartitions: partitionCount, fromBeginning: false };
       share.write('topic', topicId, { ...begun, partitionCount });
     }
-    const state = encodeDelivery({ nextOffset: Math.max(offset, 0), unfinished: [] });
+    const state = encodeDelivery(
+      deliveryFrom(Math.max(offset, 0), isRestore ? wanted.finished : []),
+    );
     share.write('partition', partitionKey({ topicId, partition }), {
       token: '',
       version: 0,
@@ -290,12 +304,14 @@ function requireOneBatch(
   positions: number,
   topics: number,
   pages: number,
+  ranges = 0,
 ): void {
   const idBytes = utf8Length(groupId);
   const bytes =
     positions * (POSITION_BYTES_MAX + idBytes) +
     (topics + 1) * (TOPIC_BYTES_MAX + idBytes) +
-    pages * (PAGE_TOMBSTONE_BYTES_MAX + idBytes);
+    pages * (PAGE_TOMBSTONE_BYTES_MAX + idBytes) +
+    ranges * RANGE_BYTES_MAX;
   if (bytes <= step.bytesLeft) return;
   throw new BrokerError(
     'POLICY_VIOLATION',

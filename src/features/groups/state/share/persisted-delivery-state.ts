@@ -6,7 +6,7 @@
 import { MalformedBytes } from '../../../../base/byte-reader.ts';
 import { guarded } from '../../../../protocol/client-frame.ts';
 import { flotilla } from '../../../../protocol/generated/delivery.js';
-import type { OffsetRange, Removed } from '../../../../api/share/requests.ts';
+import type { FinishedRanges, OffsetRange, Removed } from '../../../../api/share/requests.ts';
 import { plainBytes } from '../../../../base/bytes.ts';
 
 const { DeliveryState } = flotilla.delivery.v1;
@@ -21,6 +21,8 @@ export interface Attempts {
   readonly silence: UnacknowledgedEnd | undefined;
   /** The most recent failure reason that a member reported. */
   readonly reason: string | undefined;
+  /** A retried dead letter becomes a dead letter again if it leaves the log unfinished. */
+  readonly isRetried?: boolean | undefined;
 }
 
 /** A range of unfinished records. `attempts` counts only the delivery attempts that have ended. */
@@ -72,6 +74,8 @@ const PAGE_REASONS_LENGTH_MAX = 500;
 const MEMBERS_LENGTH_MAX = 24_000;
 /** A sanity limit for decoding, far above any value of share.partition.max.record.locks. */
 const UNFINISHED_MAX = 1_000_000;
+/** The most that a partition can have by default: 10,000 locks and 10,000 delayed records. */
+const RESTORED_UNFINISHED_MAX = 20_000;
 
 /**
  * Set `withReasons` to false to omit the failure reasons. That makes the encoded state much
@@ -114,6 +118,7 @@ function encode(stored: StoredDelivery, reasonsLengthMax: number): Uint8Array {
       reason: range.reason === undefined ? 0 : (reasons.get(range.reason) ?? 0),
       member: range.memberId === undefined ? null : (members.get(range.memberId) ?? null),
       dueInMs: range.dueInMs ?? null,
+      isRetried: range.isRetried || null,
     };
   });
   const wire = {
@@ -147,6 +152,7 @@ export function decodeDelivery(bytes: Uint8Array): StoredDelivery {
       reason: wire.reasons?.[(range.reason ?? 0) - 1],
       memberId: wire.members?.[(range.member ?? 0) - 1],
       dueInMs: range.dueInMs || undefined,
+      isRetried: range.isRetried || undefined,
     };
   });
   const nextOffset = wire.nextOffset ?? 0;
@@ -166,6 +172,48 @@ export function progressOf({ nextOffset, unfinished, paged }: StoredDelivery) {
     nextOffset,
     unfinished: countOf(unfinished) + (paged?.count ?? 0),
   };
+}
+
+/** `stored` must include its pages. */
+export function finishedIn(stored: StoredDelivery): FinishedRanges {
+  const unfinished = unfinishedIn(stored);
+  return unfinished.flatMap(({ lastOffset }, at) => {
+    const end = unfinished[at + 1]?.firstOffset ?? stored.nextOffset;
+    return lastOffset + 1 < end ? [lastOffset + 1, end] : [];
+  });
+}
+
+export function unfinishedIn(stored: StoredDelivery): StoredRange[] {
+  return [stored, ...(stored.pages?.values() ?? [])]
+    .flatMap((part) => part.unfinished)
+    .toSorted((a, b) => a.firstOffset - b.firstOffset);
+}
+
+/**
+ * The state of a group that starts at `startOffset` and skips `finished`. It stops skipping at a
+ * range that is out of order or follows too many unfinished records, which only repeats work.
+ */
+export function deliveryFrom(startOffset: number, finished: FinishedRanges = []): StoredDelivery {
+  const unfinished: StoredRange[] = [];
+  // A backup does not say which of them are retried dead letters.
+  const fresh = {
+    attempts: 0,
+    silence: undefined,
+    reason: undefined,
+    isArchiving: false,
+    isRetried: true,
+  };
+  let [nextOffset, count] = [startOffset, 0];
+  for (let at = 0; at + 1 < finished.length; at += 2) {
+    const [first, end] = [finished[at]!, finished[at + 1]!];
+    if (first === end) continue;
+    count += first - nextOffset;
+    if (first < nextOffset || end < first || count > RESTORED_UNFINISHED_MAX) break;
+    if (first > nextOffset)
+      unfinished.push({ ...fresh, firstOffset: nextOffset, lastOffset: first - 1 });
+    nextOffset = end;
+  }
+  return { nextOffset, unfinished };
 }
 
 function hasDelays(ranges: readonly StoredRange[]): boolean {
