@@ -49,6 +49,12 @@ import { rejectionOf } from './validate-schedule-requests.ts';
 
 export type Outcome = 'delivered' | 'dropped' | 'postponed' | 'unverified';
 
+export interface Fence {
+  readonly topicId: string;
+  readonly ids: readonly string[];
+  readonly version: number;
+}
+
 export interface DueRecordDeliveryModules {
   readonly config: BrokerConfig;
   readonly clock: Clock;
@@ -58,6 +64,8 @@ export interface DueRecordDeliveryModules {
   readonly takeProducerId: () => Promise<ProducerIdentity>;
   /** Sends an append request to the leader of the target partition. */
   readonly append: (request: AppendRequest) => Promise<AppendResponse>;
+  /** Sends a `fence` call to all other partitions. Resolves with the highest version of each id. */
+  readonly fenceElsewhere: (partition: number, fence: Fence) => Promise<number[]>;
 }
 
 interface Due {
@@ -65,6 +73,7 @@ interface Due {
   readonly dueMs: number;
   readonly topic: string;
   readonly version: number;
+  readonly heldBy: number;
   readonly message: ScheduledMessage;
 }
 
@@ -175,16 +184,25 @@ export class DueRecordDelivery {
     const producer = await this.nextProducer();
     const timestampMs = Math.floor((await clusterTime.read()).earliestMs);
     const bytesMax = Math.min(CLAIM_BYTES, topicConfig.maxMessageBytes);
-    const due = await this.readDue(target, timestampMs, bytesMax);
+    const read = await this.readDue(target, timestampMs, bytesMax);
+    const due = this.beforeHeld(
+      read.toSorted((a, b) => a.dueMs - b.dueMs),
+      timestampMs,
+    );
+    await this.removeReplaced(topicId, due);
     const builder = new BatchBuilder();
     const ids = [];
     const rejected = [];
     const moved: Due[] = [];
-    for (const one of due.toSorted((a, b) => a.dueMs - b.dueMs)) {
+    for (const one of due) {
       const { entry, message, dueMs } = one;
       // The record may have been replaced or cancelled during the read.
-      if (!this.state.index.isCurrent(entry)) continue;
-      if (this.state.reservations.isHeld(entry) && timestampMs - dueMs < HELD_MS_MAX) break;
+      if (!this.state.index.isCurrent(entry)) {
+        // It may also have been held. Later records of its key must then wait for it.
+        const current = this.state.index.find(pendingKey(topicId, message.id));
+        if (current && this.state.reservations.isHeld(current)) break;
+        continue;
+      }
       if (partitionOf(message, topic) !== partition) {
         moved.push(one);
         continue;
@@ -215,6 +233,34 @@ export class DueRecordDelivery {
       value: null,
     }));
     this.state.write([{ key: claimKey(topicId, partition), value }, ...tombstones]);
+  }
+
+  /** The records before the first one whose replacement may still be in progress. */
+  private beforeHeld(due: readonly Due[], nowMs: number): readonly Due[] {
+    const held = due.findIndex(
+      ({ entry, dueMs }) => this.state.reservations.isHeld(entry) && nowMs - dueMs < HELD_MS_MAX,
+    );
+    return held < 0 ? due : due.slice(0, held);
+  }
+
+  /**
+   * Decides the replacements that did not finish. If one has stored its record, the old record is
+   * removed. Otherwise it is fenced, and its next attempt finds the old record again or delivered.
+   */
+  private async removeReplaced(topicId: string, due: readonly Due[]): Promise<void> {
+    const held = due.filter(({ heldBy }) => heldBy > 0);
+    if (held.length === 0) return;
+    const versions = await this.modules.fenceElsewhere(this.log.replica.options.id.partition, {
+      topicId,
+      ids: held.map(({ message }) => message.id),
+      version: Math.max(...held.map(({ heldBy }) => heldBy)) + 1,
+    });
+    const tombstones = held
+      .filter(
+        ({ entry, version }, at) => versions[at]! > version && this.state.index.isCurrent(entry),
+      )
+      .map(({ message }) => ({ key: pendingKey(topicId, message.id), value: null }));
+    if (tombstones.length > 0) this.state.write(tombstones);
   }
 
   /** Stores the records again, for the partitions that their keys have since the topic grew. */
@@ -259,6 +305,7 @@ export class DueRecordDelivery {
         dueMs: stored.dueMs,
         topic: stored.topic,
         version: stored.version,
+        heldBy: stored.heldBy,
         message,
       });
     }

@@ -93,9 +93,9 @@ export class LateDelays {
     for await (const [correction, record] of this.log.read(corrections)) {
       if (record?.key == null || record.value == null) continue;
       const stored = decodeStored(record.value);
-      const { topic, token, version, partition } = stored;
+      const { partition } = stored;
       const dueMs = Math.min(stored.dueMs, correction.dueMs);
-      const value = encodeStored({ dueMs, topic, token, version }, messageOf(stored));
+      const value = encodeStored({ ...stored, dueMs }, messageOf(stored));
       batch.push([correction, { key: record.key, value }, partition]);
       bytes += value.length;
       if (bytes >= BATCH_BYTES) await flush();

@@ -31,6 +31,11 @@ export interface Stored {
    * the record was stored by the hash of its id.
    */
   readonly version: number;
+  /**
+   * The version of the last attempt to replace the record with one in another partition, or 0. That
+   * attempt may have stored its record, so the other partitions are asked before delivery.
+   */
+  readonly heldBy: number;
   readonly message: Uint8Array;
 }
 
@@ -59,6 +64,7 @@ const decoder = new TextDecoder();
 const [PENDING, CLAIM] = encoder.encode('pc');
 const CANCEL_HEADER = 'cancel';
 const DELAY_HEADER = 'delay';
+const REPLACES_HEADER = 'replaces';
 const VERSION_BYTES = 9;
 const TOPIC_ID_START = 2;
 const TOPIC_ID_END = 24;
@@ -117,20 +123,35 @@ export function lateDelayIn(headers: readonly RecordHeader[]): number | undefine
   return value ? Number(decoder.decode(value)) : undefined;
 }
 
+/** Marks a record that may replace one in another partition. */
+export const REPLACES: RecordHeader = { key: REPLACES_HEADER, value: null };
+
+export function isReplacement(headers: readonly RecordHeader[]): boolean {
+  return headers.some(({ key }) => key === REPLACES_HEADER);
+}
+
 export function partitionOfClaim(key: Uint8Array): number {
   return Number(decoder.decode(key.subarray(TOPIC_ID_END + 1)));
 }
 
 export function encodeStored(
-  fields: Pick<Stored, 'dueMs' | 'topic' | 'token' | 'version'>,
+  fields: Pick<Stored, 'dueMs' | 'topic' | 'token' | 'version'> & Partial<Pick<Stored, 'heldBy'>>,
   message: ScheduledMessage,
 ): Uint8Array {
-  const { dueMs, topic, token, version } = fields;
+  const { dueMs, topic, token, version, heldBy } = fields;
   const wire = messageToWire(message);
   wire.hasNewId = null;
   const bytes = WireMessage.encode(wire).finish();
   const { partition } = message;
-  const stored = { dueMs, topic, token, partition, message: bytes, version: version || null };
+  const stored = {
+    dueMs,
+    topic,
+    token,
+    partition,
+    message: bytes,
+    version: version || null,
+    heldBy: heldBy || null,
+  };
   return StoredSchedule.encode(stored).finish();
 }
 

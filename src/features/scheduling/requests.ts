@@ -97,6 +97,11 @@ export type SchedulerCall = { readonly partition: number; readonly topicId: stri
       readonly ownIds: readonly string[];
       readonly version: number;
     }
+  /**
+   * Refuses the attempts below this version from now on. Responds with the `versions` that have
+   * recently been stored here to replace these ids in other partitions, or 0.
+   */
+  | { readonly kind: 'fence'; readonly ids: readonly string[]; readonly version: number }
   /** Removes the records with these ids whose version is lower. */
   | { readonly kind: 'remove'; readonly records: readonly VersionedId[] }
   | {

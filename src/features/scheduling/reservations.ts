@@ -50,11 +50,18 @@ export class Reservations {
     return undefined;
   }
 
+  /** Refuses the attempts below `version`, also if they have already reserved these keys. */
+  fence(keys: readonly Uint8Array[], version: number): void {
+    this.forgetOld();
+    for (const hash of keys.map(murmur2))
+      this.versions.set(hash, Math.max(this.get(hash), version));
+  }
+
   isReserved(key: Uint8Array, version: number): boolean {
     return this.get(murmur2(key)) === version;
   }
 
-  /** Delays the delivery of a record while its replacement is stored in another partition. */
+  /** Gives a record's replacement in another partition time to finish before it is fenced. */
   hold({ offset }: Entry): void {
     this.holds.delete(offset);
     this.holds.set(offset, this.clock.monotonic() + HOLD_MS);

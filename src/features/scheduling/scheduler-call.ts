@@ -93,6 +93,8 @@ function fieldsOf(call: SchedulerCall): flotilla.cluster.v1.SchedulerCall.$Prope
       const { request, version, ownIds } = call;
       return { reserve: cancelToWire(request), version, ownIds: [...ownIds] };
     }
+    case 'fence':
+      return { fence: [...call.ids], version: call.version };
     case 'remove':
       return { remove: [...call.records] };
     case 'cancel':
@@ -121,6 +123,7 @@ function decodeCall(bytes: Uint8Array): SchedulerCall | undefined {
     const request = { ...cancelFromWire(reserve), allowedKeys };
     return { kind: 'reserve', ...place, request, version, ownIds: wire.ownIds };
   }
+  if (wire.fence.length > 0) return { kind: 'fence', ...place, ids: wire.fence, version };
   if (remove.length > 0) {
     const records = remove.map((one) => ({ id: one.id ?? '', version: one.version ?? 0 }));
     return { kind: 'remove', ...place, records };

@@ -13,6 +13,7 @@ import {
   decodeStored,
   idOfPending,
   isClaimKey,
+  isReplacement,
   lateDelayIn,
   partitionOfClaim,
   topicIdOf,
@@ -45,6 +46,8 @@ export interface Target {
  * are kept.
  */
 const TOKENS_KEPT = 25_000;
+/** The same for the records that replace one in another partition. */
+const REPLACEMENTS_KEPT = 25_000;
 /** The number of cancelled ids that are remembered for the responses to retries. */
 const CANCELLED_IDS_KEPT = 10_000;
 /** Limits `lateDelays` to a few megabytes. Further records keep their late due times. */
@@ -67,6 +70,9 @@ export class SchedulerState {
   /** The version that was stored with each token. */
   private tokens = new Map<string, number>();
   private olderTokens = new Map<string, number>();
+  /** The versions of recent records that replace one in another partition, by topic id and id. */
+  private replacements = new Map<string, number>();
+  private olderReplacements = new Map<string, number>();
   private versionMax = 0;
   /** The ids that recent cancel requests have removed, by request id, the oldest request first. */
   private readonly cancellations = new Map<string, string[]>();
@@ -130,6 +136,12 @@ export class SchedulerState {
     this.tokens.set(token, version);
   }
 
+  /** The record may already be delivered or cancelled. Returns 0 if there was none. */
+  versionOfReplacement(topicId: string, id: string): number {
+    const name = `${topicId}:${id}`;
+    return this.replacements.get(name) ?? this.olderReplacements.get(name) ?? 0;
+  }
+
   cancelledBy(requestId: string): readonly string[] {
     return this.cancellations.get(requestId) ?? [];
   }
@@ -156,6 +168,12 @@ export class SchedulerState {
     }
   }
 
+  private rememberReplacement(key: Uint8Array, version: number): void {
+    if (this.replacements.size >= REPLACEMENTS_KEPT)
+      [this.olderReplacements, this.replacements] = [this.replacements, new Map()];
+    this.replacements.set(`${topicIdOf(key)}:${idOfPending(key)}`, version);
+  }
+
   private apply(change: Change, offset: number): void {
     const { key, value } = change;
     if (isClaimKey(key)) {
@@ -174,6 +192,8 @@ export class SchedulerState {
       const { heap } = this.target(topicIdOf(key), partition);
       this.index.set(key, heap, dueMs, offset, countedBytes(key, value, version));
       this.addToken(token, version);
+      if (version > 0 && isReplacement(change.headers ?? []))
+        this.rememberReplacement(key, version);
       this.versionMax = Math.max(this.versionMax, version);
       this.trackDelay(change);
     }

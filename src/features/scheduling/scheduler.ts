@@ -33,11 +33,11 @@ import {
   lateDelayHeaders,
   messageOf,
   pendingKeys,
+  REPLACES,
   type Stored,
 } from './records.ts';
 import { COUNT_MAX, messageBytesMax } from './validate-schedule-requests.ts';
 import { keyFilter } from '../../record/key-filter.ts';
-import { looksGenerated } from '../../record/schedule-placement.ts';
 
 export interface SchedulerModules extends DispatcherModules, CapacityModules {
   readonly random: Random;
@@ -135,6 +135,7 @@ export class Scheduler {
     if (call.kind === 'list') return { list: await this.list(call.topicId, call.request) };
     if (call.kind === 'cancel') return { cancelled: await this.cancel(call) };
     if (call.kind === 'reserve') return this.reserve(call);
+    if (call.kind === 'fence') return this.fence(call);
     if (call.kind === 'remove') return this.remove(call);
     if (call.kind === 'schedule') return this.schedule(call);
     return { usage: { records: this.pending, bytes: this.state.usageOf(call.topicId).bytes } };
@@ -222,6 +223,7 @@ export class Scheduler {
     }
     const mayBeLate = !('atMs' in time) && this.modules.clusterTime.isOpen;
     const headers = mayBeLate ? lateDelayHeaders(time.delayMs) : [];
+    if (replaced.records > 0) headers.push(REPLACES);
     const writes = batches.map(({ batch, token }) => ({
       batch,
       changes: batch.map((message, at) => ({
@@ -287,22 +289,23 @@ export class Scheduler {
     const reserved = [...keys.values(), ...pendingKeys(topicId, ownIds).values()];
     const conflict = reservations.reserve(reserved, version);
     if (conflict !== undefined) return { conflict };
-    const read = allowedKeys ? keys : new Map([...keys].filter(([id]) => looksGenerated(id)));
     const isAllowed = filterOf(allowedKeys);
-    const check = (stored: Stored, entry: Entry, id: string): void => {
+    const hold = (stored: Stored, entry: Entry, id: string): void => {
       if (!isAllowed(stored)) throw idTaken(id, topic);
-      if (stored.version > 0 || !looksGenerated(id) || !index.isCurrent(entry)) return;
-      // The id may soon be in another partition too. The version makes a cancellation look there.
+      if (stored.heldBy >= version || !index.isCurrent(entry)) return;
       this.requireOpen(topicId);
-      const value = encodeStored({ ...stored, token: '', version: 1 }, messageOf(stored));
-      state.write([{ key: keys.get(id)!, value }]);
+      // The id may soon be in another partition too. A version makes a cancellation look there.
+      const fields = { ...stored, token: '', version: stored.version || 1, heldBy: version };
+      const late = state.lateDelays.get(entry.slot);
+      const headers = late === undefined ? [] : lateDelayHeaders(late.delayMs);
+      const key = keys.get(id)!;
+      state.write([{ key, value: encodeStored(fields, messageOf(stored)), headers }]);
+      reservations.hold(index.find(key)!);
     };
-    const found = await this.withStored(read, check, () => {
+    const found = await this.withStored(keys, hold, () => {
       return [...keys].flatMap(([id, key]) => {
         const entry = index.find(key);
-        if (entry === undefined) return [];
-        reservations.hold(entry);
-        return { id, bytes: index.bytesOf(entry) };
+        return entry === undefined ? [] : { id, bytes: index.bytesOf(entry) };
       });
     });
     const isStoredById = state.hasToken(batchToken(requestId, 0));
@@ -310,6 +313,14 @@ export class Scheduler {
     // still pending if its tombstone is lost in a failover.
     await Promise.all([log.replica.confirmLeadership(), log.committed()]);
     return { found, isStoredById };
+  }
+
+  private async fence({ topicId, ids, version }: Call<'fence'>): Promise<SchedulerResponse> {
+    const { state, log } = this;
+    state.reservations.fence([...pendingKeys(topicId, ids).values()], version);
+    const versions = ids.map((id) => state.versionOfReplacement(topicId, id));
+    await Promise.all([log.replica.confirmLeadership(), log.committed()]);
+    return { versions };
   }
 
   private async remove({ topicId, records }: Call<'remove'>): Promise<SchedulerResponse> {

@@ -18,6 +18,7 @@ import { SCHEDULER_COUNT } from '../../record/schedule-placement.ts';
 import { StateTopic } from '../../cluster/coordinator/state-topic.ts';
 import type { LimitMonitor } from '../../cluster/limit-monitor.ts';
 import { appendOnce } from './append-once.ts';
+import type { Fence } from './due-record-delivery.ts';
 import type {
   Overdue,
   SchedulerCall,
@@ -77,6 +78,7 @@ export class Schedulers implements SchedulerHost {
     this.shared = {
       ...cluster,
       usageElsewhere: (partition, topicId) => this.usageElsewhere(partition, topicId),
+      fenceElsewhere: (partition, call) => this.fenceElsewhere(partition, call),
       image: () => cluster.metadata.image,
       count: (outcome, records) => outcomes.add(records, { outcome }),
       append: (request) => this.callLeader(request, appendOnce, request),
@@ -162,6 +164,22 @@ export class Schedulers implements SchedulerHost {
       }),
     );
     return total;
+  }
+
+  private async fenceElsewhere(own: number, fence: Fence): Promise<number[]> {
+    const { name, topicId, partitions } = this.cluster.metadata.image.topic(SCHEDULE_TOPIC)!;
+    const responses = await Promise.all(
+      [...partitions.keys()]
+        .filter((partition) => partition !== own)
+        .map((partition) =>
+          this.callLeader({ topic: name, topicId, partition }, schedulerCall, {
+            kind: 'fence',
+            partition,
+            ...fence,
+          }),
+        ),
+    );
+    return fence.ids.map((_, at) => Math.max(...responses.map(({ versions }) => versions![at]!)));
   }
 
   watchLimit(limits: LimitMonitor): void {

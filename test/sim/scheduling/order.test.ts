@@ -225,6 +225,46 @@ describe('an ID whose key changes', () => {
       expect(await valuesIn(broker)).toEqual(['new']);
     }));
 
+  test.each([0, 60_000])(
+    'never delivers its old record once the new one is stored, if the removal stalls (delay %i)',
+    (delayMs) =>
+      withMails({}, async ({ broker, sleep }) => {
+        await schedule(broker, 300, [keyed('a', 'k', 'old')]);
+        beforeCalls(({ kind }) => kind === 'remove' && sleep(4000));
+        await schedule(broker, delayMs, [keyed('a', 'other', 'new')]);
+        await sleep(delayMs + 5000);
+        expect(await valuesIn(broker)).toEqual(['new']);
+      }),
+  );
+
+  test('never delivers its old record once the new one is stored, also at new leaders', () =>
+    withMails({}, async ({ broker, cluster, sleep }) => {
+      await schedule(broker, 1000, [keyed('a', 'k', 'old')]);
+      beforeCalls(({ kind }) => kind === 'remove' && new Promise(() => undefined));
+      const replace = (one: BrokerApi) =>
+        schedule(one, 0, [keyed('a', 'other', 'new')], { requestId: 'once' });
+      void errorOf(replace(broker));
+      await sleep(500);
+      cluster.kill(1);
+      vi.restoreAllMocks();
+      await cluster.startBroker(1);
+      await sleep(20_000);
+      await replace(cluster.broker(1));
+      await sleep(5000);
+      expect(await valuesIn(cluster.broker(1))).toEqual(['new']);
+    }));
+
+  test('stores its new record only after the old one, if that was delivered during a stall', () =>
+    withMails({}, async ({ broker, sleep }) => {
+      await schedule(broker, 300, [keyed('a', 'k', 'old')]);
+      let stores = 0;
+      beforeCalls(({ kind }) => kind === 'schedule' && stores++ === 0 && sleep(4000));
+      await schedule(broker, 0, [keyed('a', 'other', 'new')]);
+      await sleep(5000);
+      // The stalled attempt was refused.
+      expect([stores, await valuesIn(broker)]).toEqual([2, ['old', 'new']]);
+    }));
+
   test('is cancelled everywhere after a replacement that failed halfway', () =>
     withMails({}, async (world) => {
       const producer = await producerIn(world);
