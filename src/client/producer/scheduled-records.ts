@@ -12,6 +12,7 @@ import { retryIfThrottled } from '../quota-retry.ts';
 import type { PartitionMetadata } from '../types/producer.ts';
 import type { Partitioner } from './partitioners.ts';
 import type { CancelCall, ScheduleCall } from './schedule-arguments.ts';
+import { ScheduleOrder, type Turn } from './schedule-order.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 
 const { ClusterRequest, ClusterResponse } = flotilla.cluster.v1;
@@ -35,15 +36,25 @@ export interface Sending {
 const REQUEST_RECORDS_MAX = 1000;
 const REQUEST_BYTES = 512 * 1024;
 
-export async function schedule(sending: Sending, call: ScheduleCall): Promise<void> {
+/** By the producer's sender, and by topic while that has calls. */
+const orders = new WeakMap<object, Map<string, { readonly order: ScheduleOrder; calls: number }>>();
+
+export function schedule(sending: Sending, call: ScheduleCall): Promise<void> {
+  const ids = call.messages.flatMap(({ message }) => message.id ?? []);
+  return inOrder(sending, call.topic, (order) =>
+    order.schedule(ids, sending.signal, (turn) => scheduleInTurn(sending, call, turn)),
+  );
+}
+
+async function scheduleInTurn(sending: Sending, call: ScheduleCall, turn: Turn): Promise<void> {
   const { cluster, sender, hasDefaultPartitioner, newId } = sending;
   const { topic, time, messages } = call;
   if (messages.length === 0) return;
-  for (const one of messages) if (one.message.id == null) one.id = idForKey(one.id, one.record.key);
   const partitionMetadata = await partitionsOf(sending, call);
-  const requests: flotilla.cluster.v1.ScheduledMessage.$Properties[][] = [];
+  const requests: [ScheduleCall['messages'][number], partition: number][][] = [];
   let bytes = Infinity;
-  for (const { id, message, record } of messages) {
+  for (const one of messages) {
+    const { id, message, record } = one;
     const chosen = sender.partitioner({ topic, partitionMetadata, message });
     const partition = wholeNumber('partition', chosen, 0);
     if (!partitionMetadata.some(({ partitionId }) => partitionId === partition)) {
@@ -57,15 +68,30 @@ export async function schedule(sending: Sending, call: ScheduleCall): Promise<vo
       requests.push([]);
       bytes = size;
     }
-    const followsKey = hasDefaultPartitioner && record.key !== null && message.partition == null;
-    const headers = [...record.headers];
-    const hasNewId = message.id == null;
-    requests.at(-1)!.push({ id, partition, ...record, headers, followsKey, hasNewId });
+    requests.at(-1)!.push([one, partition]);
   }
   try {
     for (const part of requests) {
-      const requestId = newId();
-      await send(sending, { scheduleRecords: { topic, requestId, ...time, messages: part } });
+      await send(sending, turn, part === requests.at(-1), (features) => {
+        const encoded = part.map(([one, partition]) => {
+          const { message, record } = one;
+          const hasNewId = message.id == null;
+          // An older broker gives the records of one scheduler only a sixth of its limits.
+          if (hasNewId && features.includes('schedule-by-key'))
+            one.id = idForKey(one.id, record.key);
+          const followsKey =
+            hasDefaultPartitioner && record.key !== null && message.partition == null;
+          return {
+            id: one.id,
+            partition,
+            ...record,
+            headers: [...record.headers],
+            followsKey,
+            hasNewId,
+          };
+        });
+        return { scheduleRecords: { topic, requestId: newId(), ...time, messages: encoded } };
+      });
     }
   } catch (error) {
     // The topic may have been recreated with fewer partitions.
@@ -74,35 +100,66 @@ export async function schedule(sending: Sending, call: ScheduleCall): Promise<vo
   }
 }
 
-export async function cancel(
+export function cancel(
   sending: Sending,
   { topic, ids }: CancelCall,
 ): Promise<{ cancelled: string[] }> {
-  const cancelled: string[] = [];
-  for (let first = 0; first < ids.length; first += REQUEST_RECORDS_MAX) {
-    const part = ids.slice(first, first + REQUEST_RECORDS_MAX);
-    const cancelScheduled = { topic, requestId: sending.newId(), ids: part };
-    cancelled.push(...((await send(sending, { cancelScheduled })).cancelledIds?.ids ?? []));
-  }
-  return { cancelled };
+  const work = async (turn: Turn) => {
+    const cancelled: string[] = [];
+    for (let first = 0; first < ids.length; first += REQUEST_RECORDS_MAX) {
+      const end = first + REQUEST_RECORDS_MAX;
+      const cancelScheduled = { topic, requestId: sending.newId(), ids: ids.slice(first, end) };
+      const response = await send(sending, turn, end >= ids.length, () => ({ cancelScheduled }));
+      cancelled.push(...(response.cancelledIds?.ids ?? []));
+    }
+    return { cancelled };
+  };
+  return inOrder(sending, topic, (order) => order.cancel(ids, sending.signal, work));
+}
+
+function inOrder<T>(
+  { sender }: Sending,
+  topic: string,
+  run: (order: ScheduleOrder) => Promise<T>,
+): Promise<T> {
+  if (!orders.has(sender)) orders.set(sender, new Map());
+  const topics = orders.get(sender)!;
+  const used = topics.get(topic) ?? { order: new ScheduleOrder(), calls: 0 };
+  topics.set(topic, used);
+  used.calls += 1;
+  return run(used.order).finally(() => {
+    used.calls -= 1;
+    if (used.calls === 0) topics.delete(topic);
+  });
 }
 
 /**
- * Sends a schedule or cancel request. Every retry carries the same request id, so the brokers apply
- * the request only once.
+ * Sends a schedule or cancel request. `build` runs once, with the features of the first broker. Every
+ * retry therefore carries the same request id, so the brokers apply the request only once.
  */
 async function send(
   { cluster, signal }: Sending,
-  request: flotilla.cluster.v1.ClusterRequest.$Properties,
+  turn: Turn,
+  isLast: boolean,
+  build: (features: readonly string[]) => flotilla.cluster.v1.ClusterRequest.$Properties,
 ) {
-  const bytes = ClusterRequest.encode(request).finish();
+  let encoded: Uint8Array | undefined;
+  let isWrite = false;
   const response = await cluster.request('Produce', (broker) =>
-    retryIfThrottled(() => {
-      if (signal.aborted) throw signal.reason as Error;
-      if (!request.scheduleRecords) return broker.administer(bytes);
-      const unlisten = listenForAbort(signal, () => broker.writes.withdraw(bytes));
-      return broker.writes.run(bytes, () => broker.administer(bytes)).finally(unlisten);
-    }),
+    retryIfThrottled(() =>
+      turn(isLast, () => {
+        if (signal.aborted) throw signal.reason as Error;
+        if (encoded === undefined) {
+          const request = build(broker.hello.features);
+          isWrite = request.scheduleRecords != null;
+          encoded = ClusterRequest.encode(request).finish();
+        }
+        const bytes = encoded;
+        if (!isWrite) return broker.administer(bytes);
+        const unlisten = listenForAbort(signal, () => broker.writes.withdraw(bytes));
+        return broker.writes.run(bytes, () => broker.administer(bytes)).finally(unlisten);
+      }),
+    ),
   );
   return guarded('a response', () => ClusterResponse.decode(response));
 }

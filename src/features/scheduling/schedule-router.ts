@@ -67,6 +67,11 @@ export class ScheduleRouter implements Scheduling {
   private readonly reservations = new WeakMap<object, Promise<Reservation>>();
   /** The highest version that this broker has used or met. */
   private version = 0;
+  /**
+   * Set while this broker creates the internal topic. Every schedule and cancel request awaits it,
+   * or the topic, exactly once, so that none overtakes another on its way to `order`.
+   */
+  private creation: Promise<Topic> | undefined;
 
   constructor(modules: ScheduleRouterModules) {
     this.modules = modules;
@@ -81,7 +86,7 @@ export class ScheduleRouter implements Scheduling {
     const target = { partitionCount: partitions.length, config: topicConfigOf(configs, config) };
     checkSchedule(request, target, clock.now());
     if (request.messages.length === 0) return;
-    const store = await this.modules.store.ensure();
+    const store = await this.ensureStore();
     if (image().level < SCHEDULE_BY_KEY_LEVEL) return this.scheduleById(store, topicId, request);
     const isNew = ({ id, key, hasNewId }: ScheduledMessage): boolean =>
       hasNewId === true && schedulerOfId(id) === schedulerOf(id, key);
@@ -272,7 +277,7 @@ export class ScheduleRouter implements Scheduling {
   async cancel(request: CancelRequest): Promise<readonly string[]> {
     checkIds(request.requestId, request.ids);
     const { topicId } = await this.findTopic(request.topic);
-    const store = this.findStore();
+    const store = await (this.creation ?? this.findStore());
     if (store === undefined) return [];
     const { image, send } = this.modules;
     const ids = [...new Set(request.ids)];
@@ -341,6 +346,16 @@ export class ScheduleRouter implements Scheduling {
     const topic = this.modules.image().topic(name);
     if (topic === undefined) throw unknownTopic(this.modules.image(), name);
     return topic;
+  }
+
+  private ensureStore(): Topic | Promise<Topic> {
+    const { store } = this.modules;
+    const known = this.creation ?? store.known;
+    if (known !== undefined) return known;
+    const ended = (): void => void (this.creation = undefined);
+    this.creation = store.ensure();
+    this.creation.then(ended, ended);
+    return this.creation;
   }
 
   private findStore(): Topic | undefined {

@@ -18,6 +18,7 @@ const FEATURES = [
   'consumer-protocol',
   'share-groups',
   'share-redelivery',
+  'schedule-by-key',
   'throttle',
 ];
 /**

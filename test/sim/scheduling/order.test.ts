@@ -6,8 +6,10 @@ import type { BrokerApi } from '../../../src/api/broker-api.ts';
 import { cancelScheduled, finalizeUpgrade } from '../../../src/broker/admin-operation-registry.ts';
 import type { SchedulerCall } from '../../../src/features/scheduling/requests.ts';
 import { Scheduler } from '../../../src/features/scheduling/scheduler.ts';
+import * as handshake from '../../../src/gateway/ws/handshake-response.ts';
 import { BrokerError } from '../../../src/model/errors.ts';
 import { SCHEDULE_TOPIC } from '../../../src/model/topic-partition.ts';
+import { schedulerOfId } from '../../../src/record/schedule-placement.ts';
 import { errorOf } from '../../support/group-member.ts';
 import {
   bytesOf,
@@ -102,6 +104,111 @@ describe('records of one key arrive in order', () => {
     }),
   );
 });
+
+describe('calls of one producer take effect in order', () => {
+  const ofKey = (values: readonly string[]) => values.map((value) => ({ key: 'k', value }));
+
+  test('if one needs several requests', () =>
+    withMails({}, async (world) => {
+      const producer = await producerIn(world);
+      const at = Math.ceil(world.now()) + 5000;
+      const values = idsOf(2102);
+      const calls = [values.slice(0, 2100), [values[2100]!], [values[2101]!]];
+      await Promise.all(
+        calls.map((part) => producer.schedule({ topic: TOPIC, at, messages: ofKey(part) })),
+      );
+      await world.sleep(7000);
+      expect(await valuesIn(world.broker)).toEqual(values);
+    }));
+
+  test('without waiting for the response to a single request, also when they are retried', () =>
+    withMails({}, async (world) => {
+      const producer = await producerIn(world);
+      await schedule(world.broker, 60_000, [keyed('other')]);
+      const startMs = world.now();
+      beforeCalls(async () => {
+        await world.sleep(50);
+        if (world.now() < startMs + 150) throw new BrokerError('NOT_LEADER_OR_FOLLOWER');
+      });
+      const at = Math.ceil(startMs) + 5000;
+      const values = idsOf(50);
+      await Promise.all(
+        values.map((value) => producer.schedule({ topic: TOPIC, at, messages: ofKey([value]) })),
+      );
+      expect(world.now() - startMs).toBeLessThan(1000);
+      await world.sleep(7000);
+      expect(await valuesIn(world.broker)).toEqual(values);
+    }));
+
+  test('if a cancellation follows a call with its ID that is retried', () =>
+    withMails({ metadataLevel: 12 }, async (world) => {
+      const producer = await producerIn(world);
+      let stores = 0;
+      beforeCalls(({ kind }) => {
+        if (kind === 'schedule' && stores++ === 0) throw new BrokerError('NOT_LEADER_OR_FOLLOWER');
+      });
+      const scheduleOne = (value: string) =>
+        producer.schedule({ topic: TOPIC, delay: '2s', messages: [{ id: 'a', value }] });
+      const [, { cancelled }] = await Promise.all([
+        scheduleOne('first'),
+        producer.cancelScheduled({ topic: TOPIC, ids: ['a'] }),
+        scheduleOne('second'),
+      ]);
+      await world.sleep(5000);
+      expect([cancelled, await valuesIn(world.broker)]).toEqual([['a'], ['second']]);
+    }));
+
+  test.each([1, 3])('while %i brokers create the internal topic', (brokers) =>
+    withMails({ brokers }, async (world) => {
+      const producer = await producerIn(world);
+      const messages = [{ id: 'a', key: 'k', value: 'a' }];
+      const [, { cancelled }] = await Promise.all([
+        producer.schedule({ topic: TOPIC, delay: '1h', messages }),
+        producer.cancelScheduled({ topic: TOPIC, ids: ['a'] }),
+      ]);
+      expect([cancelled, await pendingIds(world.broker)]).toEqual([['a'], []]);
+    }),
+  );
+});
+
+test.each([
+  [1, 'process'],
+  [2, 'process'],
+  [3, 'process'],
+  [1, 'power'],
+  [2, 'power'],
+  [3, 'power'],
+] as const)("a producer's calls with IDs succeed while broker %i fails (%s)", (failed, kind) =>
+  withMails({ brokers: 3 }, async (world) => {
+    const producer = await producerIn(world);
+    const scheduleOne = (id: string, key: string) =>
+      producer.schedule({ topic: TOPIC, delay: '1h', messages: [{ id, key, value: id }] });
+    await Promise.all(IDS.map((id) => scheduleOne(id, id)));
+    world.cluster.kill(failed, kind);
+    const [{ cancelled }] = await Promise.all([
+      producer.cancelScheduled({ topic: TOPIC, ids: IDS.slice(6) }),
+      ...IDS.slice(0, 6).map((id) => scheduleOne(id, 'k')),
+    ]);
+    expect(cancelled).toEqual(IDS.slice(6));
+    const pending = await pendingIds(world.cluster.broker(1 + (failed % 3)));
+    expect(pending.toSorted()).toEqual(IDS.slice(0, 6));
+  }),
+);
+
+test('a producer spreads the IDs of one key if the broker would limit it to a sixth', () =>
+  withMails({ metadataLevel: 12 }, async (world) => {
+    const { introduction } = handshake;
+    vi.spyOn(handshake, 'introduction').mockImplementation(async (...args) => {
+      const response = await introduction(...args);
+      response.features = response.features!.filter((one) => one !== 'schedule-by-key');
+      return response;
+    });
+    const producer = await producerIn(world);
+    const messages = idsOf(60).map((value) => ({ key: 'k', value }));
+    const { ids } = await producer.schedule({ topic: TOPIC, delay: '1h', messages });
+    expect(new Set(ids.map(schedulerOfId)).size).toBe(6);
+    expect((await pendingIds(world.broker)).toSorted()).toEqual(ids.toSorted());
+  }));
 
 test("one topic's keys use every partition of the internal topic", () =>
   withMails({}, async ({ broker }) => {
@@ -350,8 +457,6 @@ describe('concurrent calls that replace one ID', () => {
 
   test('stay before and after a cancellation between them', () =>
     withMails({ brokers: 3 }, async ({ broker, sleep }) => {
-      // Create the internal topic, for which only the schedule requests would wait.
-      await schedule(broker, 60_000, [keyed('b')]);
       const [, first, second] = await Promise.all([
         replaceAll(broker, IDS.slice(0, 6)),
         sleep(1).then(() => cancel(broker, ['a'])),
