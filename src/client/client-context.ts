@@ -5,7 +5,7 @@
 import { withAwakeClock } from './awake-clock.ts';
 import type { LearnedBrokers } from './cluster/broker-list.ts';
 import { ClientCluster } from './cluster/client-cluster.ts';
-import type { ClusterOptions } from './cluster/cluster.ts';
+import type { ClusterOptions } from './cluster/main-connection.ts';
 import { CombinedStatus } from './cluster/combined-status.ts';
 import { Logins, ProducerLogin } from './login/logins.ts';
 import { TokenOwner } from './login/token-owner.ts';

@@ -5,19 +5,15 @@
  *
  * A client never moves to a host that it does not list. The operator may have chosen a load balancer,
  * or the brokers of one zone.
- *
- * The move happens in the background, and the old connection is used until the new one works.
  */
 import type { ClusterDescription } from '../../api/broker-api.ts';
 import type { NodeId } from '../../model/ids.ts';
-import type { Clock } from '../../platform/clock.ts';
 import type { Random } from '../../platform/random.ts';
 import { brokerUrl } from '../connection/broker-url.ts';
 import type { FlotillaConnection } from '../connection/open-connection.ts';
 import { unlessAborted } from '../retry.ts';
 import type { BrokerList } from './broker-list.ts';
 import { directUrl, isBehindProxy, isExpectedBroker, partsOf } from './direct-address.ts';
-import { returnToPreferred } from './preferred-broker.ts';
 
 /** After this many unusable brokers in a row, the client assumes a firewall and stops trying. */
 const FAILURES_MAX = 3;
@@ -25,33 +21,18 @@ const RANK_MAX = 2 ** 30;
 const NEVER = Infinity;
 
 export interface SpreadHost {
-  readonly platform: { readonly clock: Clock; readonly random: Random };
-  readonly brokers: Pick<BrokerList, 'listed' | 'urls' | 'isFallback'>;
+  readonly random: Random;
+  readonly brokers: Pick<BrokerList, 'listed' | 'isFallback'>;
   readonly open: (url: string, signal: AbortSignal) => Promise<FlotillaConnection>;
-  /** Replaces the main connection. */
-  readonly switchTo: (main: FlotillaConnection, next: FlotillaConnection) => void;
 }
 
 export class BrokerSpread {
   private readonly host: SpreadHost;
   private readonly ranks = new Map<NodeId, number>();
   private failures = 0;
-  /** The main connection for which a move is pending. */
-  private leaving: FlotillaConnection | undefined;
 
   constructor(host: SpreadHost) {
     this.host = host;
-  }
-
-  /** Called with each description of the cluster. */
-  async described(main: FlotillaConnection, cluster: ClusterDescription): Promise<void> {
-    if (this.leaving === main || this.targetIn(cluster, main) === undefined) return;
-    this.leaving = main;
-    await returnToPreferred(this.host.platform, main, {
-      open: (signal) => this.open(main, signal),
-      adopt: (next) => this.host.switchTo(main, next),
-    });
-    if (this.leaving === main) this.leaving = undefined;
   }
 
   /** The client never moves to this broker again. */
@@ -60,7 +41,7 @@ export class BrokerSpread {
   }
 
   /** Undefined if the client should stay where it is. */
-  private targetIn(cluster: ClusterDescription, main: FlotillaConnection): NodeId | undefined {
+  targetIn(cluster: ClusterDescription, main: FlotillaConnection): NodeId | undefined {
     const { brokers } = this.host;
     if (this.failures >= FAILURES_MAX) return undefined;
     if (isBehindProxy(cluster, main.url) || brokers.isFallback(main.url)) return undefined;
@@ -83,18 +64,17 @@ export class BrokerSpread {
   }
 
   private rankOf(broker: NodeId): number {
-    const rank = this.ranks.get(broker) ?? this.host.platform.random.integer(0, RANK_MAX);
+    const rank = this.ranks.get(broker) ?? this.host.random.integer(0, RANK_MAX);
     this.ranks.set(broker, rank);
     return rank;
   }
 
-  private async open(
+  /** Connects to the broker that ranks first. Undefined if the client should stay. */
+  async open(
     main: FlotillaConnection,
     signal: AbortSignal,
   ): Promise<FlotillaConnection | undefined> {
     const cluster = await unlessAborted(main.describeCluster(), signal);
-    // A `brokers` function may list other addresses by now.
-    await this.host.brokers.urls(this.host.platform.clock.monotonic());
     const target = this.targetIn(cluster, main);
     if (target === undefined) return undefined;
     let next: FlotillaConnection | undefined;

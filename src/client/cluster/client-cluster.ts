@@ -3,7 +3,8 @@ import { KafkaJSNumberOfRetriesExceeded } from '../errors.ts';
 import type { Lifecycle, Resource } from '../lifecycle.ts';
 import type { Abortable } from '../types/config.ts';
 import type { FlotillaConnection } from '../connection/open-connection.ts';
-import { Cluster, type ClusterOptions, type RequestOptions } from './cluster.ts';
+import { Cluster, type RequestOptions } from './cluster.ts';
+import type { ClusterOptions } from './main-connection.ts';
 import { ControlConnection } from './control-connection.ts';
 import type { ApiName } from './request-observer.ts';
 

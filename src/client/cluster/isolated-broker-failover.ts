@@ -3,9 +3,10 @@ import type { ClusterDescription } from '../../api/broker-api.ts';
 import type { NodeId } from '../../model/ids.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { FlotillaConnection } from '../connection/open-connection.ts';
+import { reachesController } from '../../api/broker-choice.ts';
+import { unlessAborted } from '../retry.ts';
 import type { BrokerList } from './broker-list.ts';
 import type { Dialer } from './dialer.ts';
-import { keepUnlessCutOff, type LinkCheck } from './preferred-broker.ts';
 
 /** A listed address may be a load balancer, which picks another broker the next time. */
 const LISTED_ATTEMPTS = 3;
@@ -93,4 +94,21 @@ async function openListedFirst(
     if (await keep(connection)) return connection;
   }
   return dialer.open(signal);
+}
+
+/** True if the broker that gave this description has a dead link that rules it out. */
+export type LinkCheck = (cluster: ClusterDescription) => boolean | Promise<boolean>;
+
+/** Closes the connection and returns false if its broker lacks the controller or a link. */
+export async function keepUnlessCutOff(
+  connection: FlotillaConnection,
+  signal: AbortSignal,
+  lacksLink?: LinkCheck,
+): Promise<boolean> {
+  const isUsable = connection
+    .describeCluster()
+    .then(async (cluster) => reachesController(cluster) && !(await lacksLink?.(cluster)));
+  if (await unlessAborted(isUsable, signal).catch(() => false)) return true;
+  void connection.close();
+  return false;
 }

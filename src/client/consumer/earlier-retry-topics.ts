@@ -1,6 +1,6 @@
 /** A consumer without `retryLater` still runs the retries that its group's earlier ones have left. */
 import { retryDelayOf, retryTopicOf } from '../../model/retry-topic.ts';
-import { requireTopicMetadata } from '../cluster/cluster.ts';
+import { requireTopicMetadata } from '../cluster/topic-requests.ts';
 import type { ConsumerConfig } from '../types/consumer.ts';
 import type { ConsumerContext } from './consumer-context.ts';
 import type { RunConfig } from './each-batch-invoker.ts';

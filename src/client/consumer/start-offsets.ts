@@ -2,7 +2,7 @@
 import type { Uuid } from '../../model/ids.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import { Condition } from '../../platform/timers.ts';
-import { requireTopicMetadata } from '../cluster/cluster.ts';
+import { requireTopicMetadata } from '../cluster/topic-requests.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 import { wholeNumber } from '../parse-numbers.ts';
 import type { ConsumerContext } from './consumer-context.ts';

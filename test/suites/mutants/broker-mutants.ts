@@ -422,7 +422,7 @@ export const BROKER_MUTANTS: Mutants = {
     faults: ['cut-off'],
     edits: [
       {
-        file: 'client/cluster/cluster.ts',
+        file: 'client/cluster/main-connection.ts',
         search: 'this.connectingFor === lifetime) return;',
         replace: 'this.connectingFor !== undefined) return;',
       },

@@ -88,7 +88,7 @@ export const CLIENT_MUTANTS: Mutants = {
     what: 'a client stays on a fallback for good after its listed address has moved to a new cluster',
     faults: ['other-cluster'],
     edits: [
-      { file: 'client/cluster/cluster.ts', search: 'open(signal, true)', replace: 'open(signal)' },
+      { file: 'client/cluster/broker-mover.ts', search: 'urls, mayMove, reuses', replace: 'urls, reuses' },
     ],
     finders: [sim('other-cluster', 'leaves a fallback within a minute')],
   },
@@ -115,7 +115,7 @@ export const CLIENT_MUTANTS: Mutants = {
     faults: ['other-cluster'],
     edits: [
       {
-        file: 'client/cluster/cluster.ts',
+        file: 'client/cluster/main-connection.ts',
         search: '    void this.routes?.close();\n    this.routes = this.createRoutes(signal);\n',
         replace: '',
       },
