@@ -53,6 +53,7 @@ export async function simulate(
   await import('../client/admin/delete-records.ts');
   await import('../client/admin/reassignments.ts');
   await import('../client/consumer/lazy-features.ts');
+  await import('../client/login/scram.ts');
   await import('../client/share/index.ts');
   await import('../client/producer/scheduled-records.ts');
   for (const seed of seedsOf(options)) {

@@ -11,7 +11,6 @@ import type { BrokerClient } from '../connection/broker-client.ts';
 import type { LoginOptions } from '../types/authentication-options.ts';
 import { refused, type Mechanism, type Messages, SessionEnded } from './sasl-exchange.ts';
 import { type Duration, toMs } from '../../model/duration.ts';
-import { scram } from './scram.ts';
 
 type HelloResponse = flotilla.v1.HelloResponse.$Properties;
 
@@ -248,8 +247,10 @@ async function chooseMechanism({ sasl, getToken }: LoginOptions): Promise<Mechan
     );
   }
   if (!username || !password) throw refused('sasl needs a username and a password.');
-  if (name !== 'PLAIN') return { name, begin: () => scram(name.slice(6), username, password) };
-  return { name, begin: () => once(`\u0000${username}\u0000${password}`) };
+  if (name === 'PLAIN') return { name, begin: () => once(`\u0000${username}\u0000${password}`) };
+  // Most pages log in with a token.
+  const { scram } = await import('./scram.ts');
+  return { name, begin: () => scram(name.slice(6), username, password) };
 }
 
 function bearer(token: string): Mechanism {

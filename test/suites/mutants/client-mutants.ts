@@ -88,7 +88,11 @@ export const CLIENT_MUTANTS: Mutants = {
     what: 'a client stays on a fallback for good after its listed address has moved to a new cluster',
     faults: ['other-cluster'],
     edits: [
-      { file: 'client/cluster/broker-mover.ts', search: 'urls, mayMove, reuses', replace: 'urls, reuses' },
+      {
+        file: 'client/cluster/broker-mover.ts',
+        search: 'urls, mayMove, reuses',
+        replace: 'urls, reuses',
+      },
     ],
     finders: [sim('other-cluster', 'leaves a fallback within a minute')],
   },
