@@ -7,7 +7,7 @@ import { messageOf } from '../../base/error-message.ts';
 import { CLOSED_TOPICS } from '../../metadata/deleted-topics.ts';
 import type { MetadataImage } from '../../metadata/metadata-image.ts';
 import { uuid } from '../../model/ids.ts';
-import type { Timer } from '../../platform/clock.ts';
+import { retryInBackground } from '../../platform/background-retry.ts';
 import type { ClusterContext } from '../context.ts';
 
 type Modules = Pick<ClusterContext, 'clock' | 'logger' | 'admin'> & {
@@ -20,7 +20,7 @@ const RETRY_MS = 1000;
 
 export class ClosureExpiry {
   private readonly modules: Modules;
-  private readonly timers = new Map<string, { readonly value: Uint8Array; timer: Timer }>();
+  private readonly expiries = new Map<string, { readonly value: Uint8Array; readonly ending: AbortController }>();
   private isStopped = false;
 
   constructor(modules: Modules) {
@@ -29,41 +29,42 @@ export class ClosureExpiry {
 
   metadataChanged(): void {
     const closures = this.modules.image().entries(CLOSED_TOPICS);
-    for (const [topicId, { value, timer }] of this.timers) {
+    for (const [topicId, { value, ending }] of this.expiries) {
       const current = closures.get(topicId);
       if (current !== undefined && areSameBytes(current, value)) continue;
-      timer.cancel();
-      this.timers.delete(topicId);
+      ending.abort();
+      this.expiries.delete(topicId);
     }
     for (const [topicId, value] of closures) {
-      if (!this.timers.has(topicId)) this.reopenAfter(CLOSED_MS_MAX, topicId, value);
+      if (!this.expiries.has(topicId)) this.expire(topicId, value);
     }
   }
 
   stop(): void {
     this.isStopped = true;
-    for (const { timer } of this.timers.values()) timer.cancel();
+    for (const { ending } of this.expiries.values()) ending.abort();
   }
 
-  private reopenAfter(delayMs: number, topicId: string, value: Uint8Array): void {
+  private expire(topicId: string, value: Uint8Array): void {
     if (this.isStopped) return;
-    const timer = this.modules.clock.setTimer(delayMs, () => void this.reopen(topicId, value));
-    this.timers.set(topicId, { value, timer });
-  }
-
-  private async reopen(topicId: string, value: Uint8Array): Promise<void> {
-    const { admin, image, logger } = this.modules;
+    const { admin, clock, image, logger } = this.modules;
+    const ending = new AbortController();
+    this.expiries.set(topicId, { value, ending });
     const id = { kind: CLOSED_TOPICS, key: topicId };
     const topic = image().topicById(uuid(topicId))?.name;
-    try {
-      const isRemoved = await admin.changeEntriesFrom({ set: [], removed: [id] }, [
-        { ...id, value },
-      ]);
-      if (isRemoved && topic !== undefined)
-        logger.warn('topic-reopened', { topic, reason: 'its deletion did not finish' });
-    } catch (error) {
-      logger.debug('topic-not-reopened', { topic, reason: messageOf(error) });
-      if (this.timers.get(topicId)?.value === value) this.reopenAfter(RETRY_MS, topicId, value);
-    }
+    void retryInBackground(
+      {
+        clock,
+        signal: ending.signal,
+        delayMs: (attempt) => (attempt === 0 ? CLOSED_MS_MAX : RETRY_MS),
+        warn: (error) => logger.warn('topic-not-reopened', { topic, reason: messageOf(error) }),
+      },
+      async () => {
+        const isRemoved = await admin.changeEntriesFrom({ set: [], removed: [id] }, [{ ...id, value }]);
+        if (isRemoved && topic !== undefined)
+          logger.warn('topic-reopened', { topic, reason: 'its deletion did not finish' });
+        return true;
+      },
+    );
   }
 }

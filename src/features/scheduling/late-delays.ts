@@ -7,7 +7,10 @@
  * A new leader measures the whole delay again.
  */
 import type { ClusterTime } from '../../cluster/time/cluster-time.ts';
-import type { Clock, Timer } from '../../platform/clock.ts';
+import { messageOf as reasonOf } from '../../base/error-message.ts';
+import { retryInBackground } from '../../platform/background-retry.ts';
+import type { Clock } from '../../platform/clock.ts';
+import type { Logger } from '../../platform/logger.ts';
 import type { Entry } from './pending-record-index.ts';
 import { decodeStored, encodeStored, messageOf, topicIdOf } from './records.ts';
 import type { Change, SchedulerLog } from './scheduler-log.ts';
@@ -16,6 +19,7 @@ import type { SchedulerState, Target } from './scheduler-state.ts';
 interface Modules {
   readonly clock: Clock;
   readonly clusterTime: ClusterTime;
+  readonly logger: Logger;
 }
 
 interface Correction extends Entry {
@@ -33,8 +37,8 @@ export class LateDelays {
   private readonly state: SchedulerState;
   private readonly modules: Modules;
   private readonly wake: (target: Target) => void;
-  /** Stays set during a check. */
-  private timer: Timer | undefined;
+  private readonly stopping = new AbortController();
+  private isWatching = false;
 
   constructor(
     log: SchedulerLog,
@@ -50,20 +54,27 @@ export class LateDelays {
 
   /** Call this after a change that may have added to `SchedulerState.lateDelays`. */
   watch(): void {
-    if (this.timer || this.state.lateDelays.size === 0 || !this.log.isActive) return;
-    this.timer = this.modules.clock.setTimer(CHECK_MS, () => {
-      // After a failure, the next check or the next leader tries again.
-      void this.check()
-        .catch(() => undefined)
-        .then(() => {
-          this.timer = undefined;
-          this.watch();
-        });
-    });
+    const isDone = (): boolean => this.state.lateDelays.size === 0 || !this.log.isActive;
+    if (this.isWatching || isDone()) return;
+    this.isWatching = true;
+    const { clock, logger } = this.modules;
+    void retryInBackground(
+      {
+        clock,
+        signal: this.stopping.signal,
+        delayMs: () => CHECK_MS,
+        warn: (error) => logger.warn('delays-not-corrected', { reason: reasonOf(error) }),
+      },
+      async () => {
+        if (!isDone()) await this.check();
+        this.isWatching = !isDone();
+        return !this.isWatching;
+      },
+    );
   }
 
   stop(): void {
-    this.timer?.cancel();
+    this.stopping.abort();
   }
 
   private async check(): Promise<void> {
