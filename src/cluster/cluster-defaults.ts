@@ -51,8 +51,16 @@ const KEEP_ALL = {
 
 type Defaults = Readonly<Record<string, string>>;
 
+/** Only the archive needs these, through `registeredValues`. */
+const ARCHIVED: readonly SettingName[] = [
+  'log.cleaner.max.compaction.lag.ms',
+  'remote.delete.delay.ms',
+];
+
 export function votedDefaultsOf(config: BrokerConfig): Defaults {
-  return Object.fromEntries(COMPARED.map((name) => [name, showSetting(config, name)]));
+  return Object.fromEntries(
+    [...COMPARED, ...ARCHIVED].map((name) => [name, showSetting(config, name)]),
+  );
 }
 
 type Settings = readonly { readonly name: string; readonly value: string }[];
@@ -276,4 +284,22 @@ function withDefaults(own: BrokerConfig, defaults: Defaults): BrokerConfig {
     return read.kind === 'value' ? [[camelCase(name), read.value] as const] : [];
   });
   return { ...own, ...Object.fromEntries(values) };
+}
+
+/**
+ * Each broker's value of a setting, for the archive, which keeps what any of them would keep.
+ * Undefined unless a majority of the machines have registered theirs.
+ */
+export function registeredValues(
+  brokers: readonly Pick<BrokerRegistration, 'nodeId' | 'host' | 'rack' | 'defaults'>[],
+  { self, config }: { readonly self: NodeId; readonly config: BrokerConfig },
+  name: SettingName,
+): string[] | undefined {
+  const values = new Map(brokers.map(({ nodeId, defaults }) => [nodeId, defaults?.[name]]));
+  values.set(self, showSetting(config, name));
+  const machines = votingGroups(brokers, self).map((ids) =>
+    ids.flatMap((id) => values.get(id) ?? []),
+  );
+  const known = machines.filter((one) => one.length > 0);
+  return known.length > machines.length / 2 ? known.flat() : undefined;
 }

@@ -2,7 +2,7 @@
 import { countOf } from '../../base/format-units.ts';
 import {
   mergeCleanupDefaults,
-  readCleanupDefaults,
+  cleanupDefaultsOf,
   type CleanupDefaults,
 } from '../../features/archive/cleanup-defaults.ts';
 import type { Topic } from '../../metadata/entities.ts';
@@ -10,6 +10,7 @@ import type { NodeId } from '../../model/ids.ts';
 import { isBrokerError } from '../connect/cluster-client.ts';
 import type { RestoredTopic, RestoreJob } from './restore-context.ts';
 import { brokerSettings } from '../../broker/admin-operations/describe-broker-settings.ts';
+import { successesIn } from '../../cluster/query-result.ts';
 
 type Configs = Readonly<Record<string, string>>;
 
@@ -29,8 +30,13 @@ export async function readTargetDefaults(
   brokers: readonly { readonly nodeId: NodeId }[],
 ): Promise<CleanupDefaults[]> {
   try {
-    return await use((broker) =>
-      readCleanupDefaults((nodeId) => broker.ask(brokerSettings, { nodeId }), brokers),
+    const responses = await use((broker) =>
+      Promise.all(brokers.map(({ nodeId }) => broker.ask(brokerSettings, { nodeId }))),
+    );
+    return successesIn(responses.flat()).map(({ own }) =>
+      cleanupDefaultsOf((setting) =>
+        own.flatMap(({ name, value }) => (name === setting ? value : [])),
+      ),
     );
   } catch (error) {
     if (isBrokerError(error) && error.errorName === 'CLUSTER_AUTHORIZATION_FAILED') return [];

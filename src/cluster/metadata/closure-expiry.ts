@@ -20,7 +20,10 @@ const RETRY_MS = 1000;
 
 export class ClosureExpiry {
   private readonly modules: Modules;
-  private readonly expiries = new Map<string, { readonly value: Uint8Array; readonly ending: AbortController }>();
+  private readonly expiries = new Map<
+    string,
+    { readonly value: Uint8Array; readonly ending: AbortController }
+  >();
   private isStopped = false;
 
   constructor(modules: Modules) {
@@ -60,7 +63,9 @@ export class ClosureExpiry {
         warn: (error) => logger.warn('topic-not-reopened', { topic, reason: messageOf(error) }),
       },
       async () => {
-        const isRemoved = await admin.changeEntriesFrom({ set: [], removed: [id] }, [{ ...id, value }]);
+        const isRemoved = await admin.changeEntriesFrom({ set: [], removed: [id] }, [
+          { ...id, value },
+        ]);
         if (isRemoved && topic !== undefined)
           logger.warn('topic-reopened', { topic, reason: 'its deletion did not finish' });
         return true;

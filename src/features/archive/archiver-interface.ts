@@ -12,7 +12,6 @@ import type { BrokerResult } from '../../cluster/query-result.ts';
 import type { CutRequest, CutResponse } from './cut-messages.ts';
 import type { ArchiveRepair, ArchiveStatus, RepairMode } from '../../api/archive-status.ts';
 import type { EntriesChange } from '../../metadata/entries.ts';
-import type { QuerySettings } from './cleanup-defaults.ts';
 import type { ClusterContext } from '../../cluster/context.ts';
 import type { ImportStatus } from '../../api/recovery-plan.ts';
 import type { Disk } from '../../platform/disk.ts';
@@ -81,7 +80,6 @@ export interface ArchiveHostModules extends Omit<ClusterContext, 'limits' | 'bro
     request: CutRequest,
     brokers?: readonly NodeId[],
   ) => Promise<readonly BrokerResult<CutResponse>[]>;
-  readonly querySettings: QuerySettings;
 
   readonly image: () => MetadataImage;
 }

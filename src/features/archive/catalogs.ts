@@ -40,8 +40,8 @@ export async function writeCatalog(
   await bucket.requireOwner();
   const newestMs = previousMs ?? (await listCatalogs(store, clusterId)).at(-1)?.timeMs ?? 0;
   await context.metadataCaughtUp();
-  const defaults = await context.cleanup.defaults();
-  const deleteDelayMs = await context.deleteDelay.delayMs();
+  const defaults = context.cleanup.defaults();
+  const deleteDelayMs = context.deleteDelay.delayMs();
   const { groups, recorder } = await readGroupsAtCut(context);
   const metadataEnd = committedMetadataEnd(context);
   // Take the metadata snapshot after reading the group offsets. Suppose that the snapshot came

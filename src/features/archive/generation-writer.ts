@@ -71,7 +71,7 @@ export class GenerationWriter {
     if (id.partition < (topic?.partitions.length ?? 0)) return;
     const image = MetadataImage.fromSnapshot(context.image().snapshot());
     const timeMs = Math.max(await context.deleteDelay.now(), (newest?.timeMs ?? 0) + 1);
-    const defaults = await context.cleanup.defaults();
+    const defaults = context.cleanup.defaults();
     await store.put(catalogKey(context.clusterId, timeMs), [
       encodeCatalog({ image, groups: [], ends: [], transactions: null, defaults }),
     ]);

@@ -6,12 +6,8 @@ import { topicConfigOf } from '../../metadata/topic-configs.ts';
 import type { Uuid } from '../../model/ids.ts';
 import type { Retention } from '../../storage/log.ts';
 import type { ArchiveHostModules } from './archiver-interface.ts';
-import {
-  mergeCleanupDefaults,
-  cleanupDefaultsIn,
-  type CleanupDefaults,
-} from './cleanup-defaults.ts';
-import { queryMachineSettings } from './machine-settings.ts';
+import { type CleanupDefaults, cleanupDefaultsOf } from './cleanup-defaults.ts';
+import { registeredValues } from '../../cluster/cluster-defaults.ts';
 import { unfencedBrokers } from '../../metadata/fenced-brokers.ts';
 
 export interface TopicCleanup {
@@ -21,33 +17,19 @@ export interface TopicCleanup {
   readonly isOwnRetention: boolean;
 }
 
-interface Query {
-  readonly atMs: number;
-  readonly brokerCount: number;
-  readonly defaults: Promise<CleanupDefaults | undefined>;
-}
-
-const CACHE_MS = 30_000;
-
 export class SharedCleanup {
   private readonly modules: ArchiveHostModules;
-  private latest: Query | undefined;
 
   constructor(modules: ArchiveHostModules) {
     this.modules = modules;
   }
 
-  /**
-   * Undefined unless a majority of the machines responds. A majority is enough to overrule one
-   * misconfigured machine, and one that is down does not stop retention.
-   */
-  defaults(): Promise<CleanupDefaults | undefined> {
-    const { clock, image } = this.modules;
-    const [atMs, brokerCount] = [clock.monotonic(), unfencedBrokers(image()).length];
-    if (this.latest?.brokerCount !== brokerCount || atMs - this.latest.atMs > CACHE_MS) {
-      this.latest = { atMs, brokerCount, defaults: this.query() };
-    }
-    return this.latest.defaults;
+  /** Undefined unless a majority of the machines have registered their defaults. */
+  defaults(): CleanupDefaults | undefined {
+    const { modules } = this;
+    const brokers = unfencedBrokers(modules.image());
+    if (registeredValues(brokers, modules, 'log.retention.ms') === undefined) return undefined;
+    return cleanupDefaultsOf((setting) => registeredValues(brokers, modules, setting) ?? []);
   }
 
   /** Applies `defaults` to the topic's current configs. Undefined if the topic was deleted. */
@@ -62,12 +44,5 @@ export class SharedCleanup {
       retention: { retentionMs, retentionBytes },
       isOwnRetention: own.retentionMs === retentionMs && own.retentionBytes === retentionBytes,
     };
-  }
-
-  private async query(): Promise<CleanupDefaults | undefined> {
-    const all = await queryMachineSettings(this.modules).catch(() => undefined);
-    if (all !== undefined) return mergeCleanupDefaults(all.map(cleanupDefaultsIn));
-    this.latest = undefined;
-    return undefined;
   }
 }

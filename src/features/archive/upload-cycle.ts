@@ -169,7 +169,7 @@ async function sharedCleanup({
   context,
 }: RoundModules): Promise<TopicCleanup | undefined> {
   // Without a majority, assume that the others keep everything. The topic's own configs still apply.
-  const defaults = (await context.cleanup.defaults()) ?? KEEP_EVERYTHING;
+  const defaults = context.cleanup.defaults() ?? KEEP_EVERYTHING;
   return context.cleanup.of(replica.options.id.topicId, defaults);
 }
 
@@ -214,7 +214,7 @@ async function dropExpired(
     hasAgeLimit && first ? blockerOf(agesFromMs(first), first.to, context.clock.now()) : undefined;
   if (first === undefined) return;
   if (first.kind === 'object' && !isExpired(first, bytesOf(update.entries) - first.bytes)) return;
-  const defaults = await cleanup.defaults();
+  const defaults = cleanup.defaults();
   if (defaults === undefined) return;
   // Catch up with the cluster metadata before deleting objects, because this broker's copy of the
   // retention config could be stale. If catching up fails, skip the deletion but continue with the
