@@ -5,6 +5,7 @@
  */
 import { isLoopback } from './classify-listener-addresses.ts';
 import { ConfigError, type ConfigLayer, DEFAULT_ORIGIN, oneLine, yamlLayer } from './layers.ts';
+import { refuseIdleProtection } from './ineffective-settings.ts';
 import { checkListeners, loginsOf } from './listeners.ts';
 import {
   connectionsMaxAt,
@@ -143,6 +144,7 @@ function rejectUnknownNames(layers: readonly ConfigLayer[]): void {
 function checkRelatedSettings(config: BrokerConfig): void {
   refuseUnknownPeers(config);
   checkListeners(config);
+  refuseIdleProtection(config);
   checkKmsKey(config);
   requireOrder(config, 'raft.tick.ms', 'raft.heartbeat.ms');
   checkHeartbeatInterval(config);

@@ -14,6 +14,7 @@ import { keyedBatchOf } from '../../support/sim-broker.ts';
 const REFUSED = 'GROUP_AUTHORIZATION_FAILED';
 const [ANN, BOB] = [[{ key: 'ann' }], [{ keyPrefix: 'bob' }]];
 const settings = {
+  'anonymous.access': 'all',
   'sasl.enabled.mechanisms': 'OAUTHBEARER',
   'sasl.oauthbearer.jwks.endpoint.url': 'https://issuer.test/keys',
   'sasl.oauthbearer.expected.issuer': 'issuer',

@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { resolveBrokerConfig } from '../../../src/config/broker-config.ts';
 
 const TOKENS = {
+  listeners: 'SASL_PLAINTEXT://localhost:9092',
   'sasl.enabled.mechanisms': 'SCRAM-SHA-512,OAUTHBEARER',
   'sasl.oauthbearer.jwks.endpoint.url': 'https://login.example.org/keys',
   'sasl.oauthbearer.expected.issuer': 'https://login.example.org',
@@ -42,7 +43,7 @@ describe('the OAUTHBEARER settings', () => {
     expect(() => read(settings)).toThrow(/has a user or a password in it(?!.*secret)/);
   });
 
-  it.each(Object.keys(TOKENS).slice(1))('are rejected if %s is missing', (name) => {
+  it.each(Object.keys(TOKENS).slice(2))('are rejected if %s is missing', (name) => {
     const { [name as keyof typeof TOKENS]: _, ...others } = TOKENS;
     expect(() => read(others)).toThrow(
       `${name} is not set, but sasl.enabled.mechanisms (broker.yaml) has OAUTHBEARER; set it.`,

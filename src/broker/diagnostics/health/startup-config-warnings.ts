@@ -1,6 +1,5 @@
 /** Logs startup warnings for settings that are valid but may not do what the operator expects. */
 import { isLoopback } from '../../../config/classify-listener-addresses.ts';
-import { idleProtection } from '../../../config/ineffective-settings.ts';
 import { listenersOf } from '../../../config/listeners.ts';
 import { memoryShortageOf } from '../../../config/memory-shortage.ts';
 import { requiresAuthentication } from '../../../config/validate-tls-settings.ts';
@@ -23,15 +22,6 @@ export function warnOfRisks(config: BrokerConfig, logger: Logger): void {
     logger.warn('listening-without-authentication', {
       hosts: open,
       consequence: 'anyone who can reach these addresses can read, write and delete all data',
-    });
-  }
-  const idle = idleProtection(config);
-  if (idle.length > 0) {
-    logger.warn('protection-without-listener', {
-      settings: idle,
-      consequence:
-        'these settings have no effect, because no listener uses a protocol that needs them',
-      next: 'set the protocol of each listener in listener.security.protocol.map',
     });
   }
   const silent = listenersOfSilentClients(config);
