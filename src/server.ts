@@ -42,7 +42,7 @@ import type { Authentication } from './model/sasl-authentication-interfaces.ts';
 import { authenticates, isEncrypted } from './model/security-protocol.ts';
 import { installBackgroundCodecs } from './nodejs/thread-pool-compression.ts';
 import { NodeClock } from './nodejs/node-clock.ts';
-import { isOpenToAll, OPEN_TO_ALL } from './nodejs/data-directory-permissions.ts';
+import { closeToOthers } from './nodejs/data-directory-permissions.ts';
 import { NodeDisk } from './nodejs/node-disk.ts';
 import { cachedDiskSpace, diskSpace, observeDiskSpace } from './nodejs/disk-space.ts';
 import { createLogger } from './nodejs/logger.ts';
@@ -132,7 +132,7 @@ export async function startBroker(
     const logger = root.child({ node: meta.nodeId });
     warnOfRisks(config, logger);
     for (const value of suspectValues(config)) logger.warn('setting-value-suspect', value);
-    await warnOfOpenData(config.dataDir, logger);
+    await closeToOthers(config.dataDir);
     const limited = withinHeapLimit(await withinOpenFiles(config, logger));
     logMemory(limited, memoryOfEach(localBrokers), logger);
     return await open(limited, meta, { disk, lock, logger });
@@ -140,12 +140,6 @@ export async function startBroker(
     await lock.release();
     throw error;
   }
-}
-
-async function warnOfOpenData(directory: string, logger: Logger): Promise<void> {
-  if (!(await isOpenToAll(directory))) return;
-  const { consequence, next } = OPEN_TO_ALL;
-  logger.warn('data-directory-is-open', { directory, consequence, next: next(directory) });
 }
 
 async function open(

@@ -1,15 +1,13 @@
 /**
- * Checks which other users of this machine can read the data directory, which holds all records and
- * the users' credentials.
+ * Keeps other users of this machine out of the data directory, which holds all records and the
+ * users' credentials.
  */
-import { mkdir, stat } from 'node:fs/promises';
-import { dirname, resolve } from 'node:path';
-import { shellWord } from '../base/shell-quoting.ts';
+import { chmod, lstat, mkdir, readdir, realpath } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import type { NodeDisk } from './node-disk.ts';
 
 const FOR_OWNER = 0o700;
-const READ_OR_ENTER_AS_OTHER = 0o005;
-const ENTER_AS_OTHER = 0o001;
+const FOR_OTHERS = 0o007;
 
 /**
  * Creates the directory with permissions that give only its owner access. An existing directory is
@@ -21,28 +19,19 @@ export async function makeDataDirectory(disk: NodeDisk, path: string): Promise<v
 }
 
 /**
- * Whether every user of the machine can access the directory's contents. False if that cannot be
- * determined.
+ * Removes the access of all but the owner and the group. The root of a volume may belong to another
+ * user, so that its mode cannot be changed. The broker's own entries in it are closed anyway.
  */
-export async function isOpenToAll(path: string): Promise<boolean> {
-  if (process.platform === 'win32') return false;
-  try {
-    if (!(await hasAny(path, READ_OR_ENTER_AS_OTHER))) return false;
-    for (let at = resolve(path); dirname(at) !== at;) {
-      at = dirname(at);
-      if (!(await hasAny(at, ENTER_AS_OTHER))) return false;
-    }
-    return true;
-  } catch {
-    return false;
+export async function closeToOthers(directory: string): Promise<void> {
+  if (process.platform === 'win32') return;
+  const root = await realpath(directory);
+  for (const name of ['.', ...(await readdir(root))]) {
+    await close(join(root, name)).catch(() => undefined);
   }
 }
 
-async function hasAny(path: string, permissions: number): Promise<boolean> {
-  return ((await stat(path)).mode & permissions) !== 0;
+async function close(path: string): Promise<void> {
+  const found = await lstat(path);
+  if (found.isSymbolicLink() || (found.mode & FOR_OTHERS) === 0) return;
+  await chmod(path, found.mode & 0o7777 & ~FOR_OTHERS);
 }
-
-export const OPEN_TO_ALL = {
-  consequence: 'every user of this machine can read its records',
-  next: (path: string) => `chmod o-rwx ${shellWord(path)}`,
-} as const;

@@ -9,7 +9,6 @@ import { isIP } from 'node:net';
 import { join } from 'node:path';
 import { endpointOf } from '../../cluster/advertised-addresses.ts';
 import type { BrokerConfig } from '../../config/resolved-config.ts';
-import { isOpenToAll, OPEN_TO_ALL } from '../../nodejs/data-directory-permissions.ts';
 import { diskSpace } from '../../nodejs/disk-space.ts';
 import { NodeDisk } from '../../nodejs/node-disk.ts';
 import {
@@ -109,10 +108,6 @@ async function dataDirectory({ dataDir, nodeId, seeds }: BrokerConfig): Promise<
     if (nodeId !== undefined && nodeId !== meta.nodeId) {
       const finding = `${dataDir} is formatted for broker ${meta.nodeId}, but node.id is ${nodeId}.`;
       return [problem(where, finding, 'correct data.dir or node.id.'), ...space];
-    }
-    if (await isOpenToAll(dataDir)) {
-      const finding = `${dataDir} is open: ${OPEN_TO_ALL.consequence}.`;
-      return [problem(where, finding, OPEN_TO_ALL.next(dataDir)), ...space];
     }
     return [ok(where, `${dataDir} belongs to broker ${meta.nodeId}.`), ...space];
   } catch (error) {

@@ -1,20 +1,22 @@
 // Goal: other users of the machine cannot read the records in the data directory.
 // Method: creates directories and files on the real disk, and checks their permissions.
 import { removeSync } from 'fs-extra/esm';
-import { chmodSync, mkdtempSync, statSync } from 'node:fs';
+import { chmodSync, mkdtempSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { afterAll, describe, expect, it } from 'vitest';
 import { uuid } from '../../../src/model/ids.ts';
 import { formatBroker } from '../../../src/cli/broker/format-data-directory.ts';
 import { newId } from '../../../src/cli/generate-kafka-uuid.ts';
-import { isOpenToAll, makeDataDirectory } from '../../../src/nodejs/data-directory-permissions.ts';
+import {
+  closeToOthers,
+  makeDataDirectory,
+} from '../../../src/nodejs/data-directory-permissions.ts';
 import { NodeDisk } from '../../../src/nodejs/node-disk.ts';
 
 const root = mkdtempSync(`${tmpdir()}/flotilla-open-`);
 const disk = new NodeDisk();
 afterAll(() => removeSync(root));
 
-const isTemporaryOpen = await isOpenToAll(tmpdir());
 const modeOf = (path: string): number => statSync(path).mode & 0o777;
 
 describe.skipIf(process.platform === 'win32')('the data directory', () => {
@@ -38,20 +40,14 @@ describe.skipIf(process.platform === 'win32')('the data directory', () => {
     expect(modeOf(data)).toBe(0o750);
   });
 
-  it.runIf(isTemporaryOpen)(
-    'is not reported as world-accessible if a parent directory denies access to other users',
-    async () => {
-      const data = `${root}/above/data`;
-      await disk.makeDirectory(data);
-      chmodSync(data, 0o755);
-      chmodSync(`${root}/above`, 0o755);
-      chmodSync(root, 0o755);
-      expect(await isOpenToAll(data)).toBe(true);
-      chmodSync(root, 0o700);
-      expect(await isOpenToAll(data)).toBe(false);
-      chmodSync(root, 0o755);
-      chmodSync(data, 0o750);
-      expect(await isOpenToAll(data)).toBe(false);
-    },
-  );
+  it('is closed to other users with its entries, and keeps the access of its group', async () => {
+    const [data, outside] = [`${root}/open`, `${root}/outside`];
+    await disk.makeDirectory(`${data}/orders-0`);
+    for (const path of [`${data}/peers`, outside]) writeFileSync(path, '');
+    symlinkSync(outside, `${data}/link`);
+    const paths = [data, `${data}/orders-0`, `${data}/peers`, outside];
+    for (const path of paths) chmodSync(path, 0o755);
+    await closeToOthers(data);
+    expect(paths.map(modeOf)).toEqual([0o750, 0o750, 0o750, 0o755]);
+  });
 });
