@@ -8,10 +8,15 @@ import {
   listAcls,
 } from '../../broker/admin-operation-registry.ts';
 import { showAcl, showRight, showTarget } from '../../broker/access-control/acl/format-acl.ts';
+import {
+  denialFault,
+  hasLiteralStar,
+  hasStarInUser,
+  topicFault,
+} from '../../broker/access-control/acl/validate-acl.ts';
 import type { BrokerApi } from '../../api/broker-api.ts';
 import { shellWord } from '../../base/shell-quoting.ts';
-import { showUser, WILDCARD, type Acl, type AclFilter } from '../../model/acl.ts';
-import { topicNameFault } from '../../model/topic-partition.ts';
+import { WILDCARD, type Acl, type AclFilter } from '../../model/acl.ts';
 import { CliError } from '../cli-error.ts';
 import { parseHost, parsePrincipal, wantedTarget } from '../acl/parse-acl.ts';
 import {
@@ -113,39 +118,26 @@ function registerAdd(command: Command): void {
   });
 }
 
-/** Kafka's API accepts such a rule, so `acl remove` must accept it too. */
+/** Kafka's API accepts such an allow rule, so `acl remove` must accept it too. */
 function checkTopicName(acl: Acl): void {
-  const { resource, pattern, name } = acl;
-  if (resource !== 'topic') return;
-  // Dots alone are no topic name, but can begin one.
-  if (pattern === 'literal' ? name === WILDCARD : /^\.\.?$/.test(name)) return;
-  const fault = topicNameFault(name);
+  const fault = topicFault(acl);
   if (fault === undefined) return;
   throw new CliError(
-    `The rule was not added, because it can never match: the topic name ${shellWord(name)} ${fault}.`,
+    `The rule was not added, because it can never match: the topic name ${shellWord(acl.name)} ${fault}.`,
     hasLiteralStar(acl) ? wildcardAdvice(acl) : 'name one topic, or a prefix with --prefix.',
   );
 }
 
-/** A deny rule that matches nothing would leave open what the operator believes to be closed. */
+/** Older brokers accept such a rule. */
 function checkDenyRule(acl: Acl): void {
-  if (acl.permission !== 'deny') return;
-  const message = 'The rule was not added, because its * would match only a *.';
-  if (hasLiteralStar(acl)) throw new CliError(message, wildcardAdvice(acl));
-  // The subject of a wildcard certificate, such as CN=*.example.org, does contain a *.
-  if (hasStarInUser(acl) && !acl.principal.includes('=*.'))
-    throw new CliError(message, USER_ADVICE);
+  if (denialFault(acl) === undefined) return;
+  throw new CliError(
+    'The rule was not added, because it would deny nothing.',
+    hasLiteralStar(acl) ? wildcardAdvice(acl) : USER_ADVICE,
+  );
 }
 
 const USER_ADVICE = "name one user, or all with 'User:*'.";
-
-function hasStarInUser({ principal }: Acl): boolean {
-  return principal.includes(WILDCARD) && principal !== showUser(WILDCARD);
-}
-
-function hasLiteralStar({ name, pattern }: Acl): boolean {
-  return name.includes(WILDCARD) && (name !== WILDCARD || pattern !== 'literal');
-}
 
 function wildcardAdvice(acl: Acl): string {
   const prefix = acl.name.slice(0, -1);

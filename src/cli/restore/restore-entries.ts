@@ -3,6 +3,8 @@
  * unchanged.
  */
 import { ACL_KIND, aclEntry, aclOfKey } from '../../broker/access-control/acl/acl-entries.ts';
+import { showAcl } from '../../broker/access-control/acl/format-acl.ts';
+import { denialFault } from '../../broker/access-control/acl/validate-acl.ts';
 import { quotaKey, readQuotas } from '../../broker/access-control/quotas/quota-entries.ts';
 import {
   findCredential,
@@ -37,16 +39,25 @@ export async function restoreGroupConfigs(
   image: MetadataImage,
 ): Promise<void> {
   const existing = new Set(await use((broker) => broker.ask(listConfiguredGroups, {})));
-  for (const groupId of groupsWithConfigs(image).filter((id) => !existing.has(id))) {
-    const changes = Object.fromEntries(ownGroupConfigs(image, groupId));
+  const rejectionOf = async (groupId: string, configs: (readonly [string, string])[]) => {
+    const changes = Object.fromEntries(configs);
     try {
       await use((broker) => broker.ask(changeGroupConfigs, { groupId, changes }));
+      return undefined;
     } catch (error) {
-      // An invalid config causes a warning but does not fail the restore. The allowed ranges depend
-      // on broker settings, so a value that was valid in the original cluster can be invalid in
-      // this one.
       if (!isBrokerError(error) || error.errorName !== 'INVALID_CONFIG') throw error;
-      warn(`The configs of the group ${groupId} were not restored: ${error.message}`);
+      return error.message;
+    }
+  };
+  for (const groupId of groupsWithConfigs(image).filter((id) => !existing.has(id))) {
+    const configs = [...ownGroupConfigs(image, groupId)];
+    if ((await rejectionOf(groupId, configs)) === undefined) continue;
+    // The allowed ranges depend on broker settings, so a value that was valid in the original
+    // cluster can be invalid in this one. Without the others, a queue could drop its failed jobs.
+    for (const config of configs) {
+      const reason = await rejectionOf(groupId, [config]);
+      if (reason !== undefined)
+        warn(`${config[0]} of the group ${groupId} was not restored: ${reason}`);
     }
   }
 }
@@ -110,12 +121,19 @@ async function missingAccess({ use }: RestoreJob, image: MetadataImage) {
   for (const { user } of await use((broker) => broker.ask(listUsers, {}))) users.delete(user);
   const keys = new Set(image.entries(ACL_KIND).keys());
   for (const acl of await use((broker) => broker.ask(listAcls, {}))) keys.delete(aclEntry(acl).key);
-  return { users: [...users], acls: [...keys].flatMap((key) => aclOfKey(key) ?? []) };
+  // Older versions stored deny rules that have no effect, which the brokers now reject.
+  const { acls = [], idle = [] } = Object.groupBy(
+    [...keys].flatMap((key) => aclOfKey(key) ?? []),
+    (acl) => (denialFault(acl) === undefined ? 'acls' : 'idle'),
+  );
+  return { users: [...users], acls, idle };
 }
 
 export async function restoreAccess(job: RestoreJob, image: MetadataImage): Promise<AddedAccess> {
   const { use } = job;
-  const { users, acls } = await missingAccess(job, image);
+  const { users, acls, idle } = await missingAccess(job, image);
+  for (const acl of idle)
+    job.warn(`The rule ${showAcl(acl)} was not restored, because ${denialFault(acl)}.`);
   const credentials = usersIn(image)
     .map(({ user, mechanism }) => ({ user, mechanism }))
     .map((id) => ({ ...id, credential: findCredential(image, id)! }));

@@ -2,6 +2,9 @@
 // Method: one simulated cluster writes an archive, and another one restores it.
 import { expect, test } from 'vitest';
 import * as operations from '../../../src/broker/admin-operation-registry.ts';
+import { ACL_KIND, aclEntry } from '../../../src/broker/access-control/acl/acl-entries.ts';
+import { restoreAccess } from '../../../src/cli/restore/restore-entries.ts';
+import type { MetadataImage } from '../../../src/metadata/metadata-image.ts';
 import type { RestoreJob } from '../../../src/cli/restore/restore-context.ts';
 import { previewRestore } from '../../../src/cli/restore/restore-preview.ts';
 import type { Acl } from '../../../src/model/acl.ts';
@@ -94,3 +97,52 @@ test('--topic does not reopen a restore that an older version has finished', () 
     await world.restore({ topic: 'a', as: 'copy' });
     await expectEveToStayRemoved(world);
   }));
+
+const DENY: Acl = { ...ACL, permission: 'deny' };
+const IDLE_DENIALS: Acl[] = [
+  { ...DENY, name: 'secret-*' },
+  { ...DENY, name: '*', pattern: 'prefixed' },
+  { ...DENY, name: 'a,b' },
+  { ...DENY, resource: 'group', name: 'temp-*' },
+  { ...DENY, principal: 'User:temp-*' },
+  { ...DENY, principal: 'user:eve' },
+  { ...DENY, host: '10.0.0.*' },
+  { ...DENY, host: '10.0.0.0/8' },
+  { ...DENY, host: 'laptop.example.org' },
+];
+
+test('a deny rule that would match nothing is rejected, and a restore goes on without it', () =>
+  inNewCluster([], async (world) => {
+    for (const acl of IDLE_DENIALS) {
+      const added = world.broker.ask(operations.createAcls, [acl]);
+      await expect(added).rejects.toMatchObject({ errorName: 'INVALID_REQUEST' });
+    }
+    const valid: Acl[] = [
+      { ...ACL, name: 'secret-*' },
+      { ...DENY, name: '*', principal: 'User:*', host: '::1' },
+      { ...DENY, name: '.', pattern: 'prefixed', principal: 'User:CN=*.example.org' },
+      { ...DENY, resource: 'group', name: 'a,b', host: '10.0.0.1' },
+    ];
+    const stored = [...valid, ...IDLE_DENIALS].map(aclEntry);
+    const entries = (kind: string) =>
+      new Map(kind === ACL_KIND ? stored.map(({ key, value }) => [key, value]) : []);
+    const image = { entries } as unknown as MetadataImage;
+    expect(await restoreAccess(await world.restoreJob(), image)).toMatchObject({ acls: 4 });
+    expect(await world.broker.ask(operations.listAcls, {})).toHaveLength(4);
+    expect(world.warnings).toHaveLength(IDLE_DENIALS.length);
+  }));
+
+test("a group config that the new cluster rejects does not cost the group's other configs", async () => {
+  const changes = { 'share.delivery.count.limit': '50', 'share.isolation.level': 'read_committed' };
+  const bucket = await withArchive({}, async (world) => {
+    await world.use((one) => one.ask(operations.changeGroupConfigs, { groupId: 'g', changes }));
+    await world.sleep(5000);
+    return world.bucket;
+  });
+  const settings = { 'group.share.max.delivery.count.limit': '10' };
+  await withArchive({ bucket, seed: 2, settings }, async (world) => {
+    await world.restore();
+    expect(await world.broker.ask(operations.listConfiguredGroups, {})).toEqual(['g']);
+    expect(world.warnings).toEqual([expect.stringContaining('share.delivery.count.limit')]);
+  });
+});
