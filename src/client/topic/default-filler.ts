@@ -30,8 +30,6 @@ export interface FillerRuns {
   readonly readBack: (input: unknown) => MaybePromise<Encoded>;
   /** Returns undefined if encoding the result would store something else than `given`. */
   readonly decode: (bytes: BytesLike, given: unknown) => MaybePromise<unknown>;
-  /** Called for a default that is left out, and so differs between readers. */
-  readonly unstable: (field: string) => void;
 }
 
 /** Each kind of field that is added on trial costs up to five runs of the schema. */
@@ -39,7 +37,7 @@ const TRIALS_MAX = 32;
 const VERDICTS_MAX = 1000;
 const YEAR = /\d{4}/;
 /** A year or a date can be a version, and upgraded data often goes into an object that hides it. */
-const TIMESTAMP = /\d{10}|\d:\d\d/;
+export const TIMESTAMP = /\d{10}|\d:\d\d/;
 
 export class DefaultFiller {
   private readonly runs: FillerRuns;
@@ -52,32 +50,26 @@ export class DefaultFiller {
     this.runs = runs;
   }
 
-  fill(given: unknown, plain: Encoded, found: readonly Field[]): MaybePromise<BytesLike> {
+  fill(given: unknown, plain: Encoded, found: readonly Field[]): MaybePromise<Encoded> {
     const { constants } = this;
     const fields =
       constants.size === 0
         ? found
         : found.filter(({ path, value }) => !isSame(constants.get(kindOf(path)), value));
-    if (fields.length === 0) return plain.bytes;
+    if (fields.length === 0) return plain;
     // The schema may have changed `plain.input` in place, so only the bytes show what was given.
-    return andThen(this.runs.decode(plain.bytes, given), (input) =>
-      this.fillAbsent(
-        { ...plain, input },
-        fields.filter(({ path }) => isAbsent(input, path)),
-      ),
-    );
+    return andThen(this.runs.decode(plain.bytes, given), (input) => {
+      const absent = fields.filter(({ path }) => isAbsent(input, path));
+      return absent.length === 0 ? plain : this.fillAbsent({ ...plain, input }, absent);
+    });
   }
 
-  private fillAbsent(plain: Encoded, fields: readonly Field[]): MaybePromise<BytesLike> {
-    if (fields.length === 0) return plain.bytes;
+  private fillAbsent(plain: Encoded, fields: readonly Field[]): MaybePromise<Encoded> {
     const all = unlessInvalid(() => this.runs.readBack(withFields(plain.input, fields)));
     return andThen(all, (filled) => {
       const isKnown = (pair: string): boolean => this.randomBeside.has(pair);
-      if (filled && pairsOf(fields, plain, filled).every(isKnown)) return filled.bytes;
-      return andThen(
-        this.tryWith(plain, fields),
-        (kept) => kept?.bytes ?? this.fillSome(plain, fields),
-      );
+      if (filled && pairsOf(fields, plain, filled).every(isKnown)) return filled;
+      return andThen(this.tryWith(plain, fields), (kept) => kept ?? this.fillSome(plain, fields));
     });
   }
 
@@ -85,7 +77,7 @@ export class DefaultFiller {
    * Adds one kind of field after the other. Those that differ between runs come first: they matter
    * most, and until they are stored, they hide what the others do to fields that depend on both.
    */
-  private fillSome(plain: Encoded, fields: readonly Field[]): MaybePromise<BytesLike> {
+  private fillSome(plain: Encoded, fields: readonly Field[]): MaybePromise<Encoded> {
     const add = (best: Encoded, kept: Field[], kinds: string[]): MaybePromise<Encoded> => {
       if (kinds.length === 0) return best;
       const more = [...kept, ...fields.filter(({ path }) => kindOf(path) === kinds[0])];
@@ -96,11 +88,7 @@ export class DefaultFiller {
     return andThen(this.runs.readBack(plain.input), (again) => {
       const ordered = [...missingFrom(again, fields), ...fields];
       const kinds = [...new Set(ordered.map(({ path }) => kindOf(path)))].slice(0, TRIALS_MAX);
-      return andThen(add({ ...again, bytes: plain.bytes }, [], kinds), (best) => {
-        const [lost] = missingFrom(best, fields);
-        if (lost) this.runs.unstable(lost.path.map(String).join('.'));
-        return best.bytes;
-      });
+      return add({ ...again, bytes: plain.bytes }, [], kinds);
     });
   }
 

@@ -4,12 +4,16 @@
  *
  * A schema's output does not show whether an added field is a default or the result of a transform,
  * which must not be stored. So the first time that a field appears, the schema is run with that
- * field set, to see whether it takes the field as input.
+ * field set, to see whether it takes the field as input. An added field that is not stored must be
+ * the same on every run.
  */
+import { TIMESTAMP } from './default-filler.ts';
 import { InvalidValue } from './errors.ts';
 import {
+  differences,
   type Field,
   hasOwnProperty,
+  HIDDEN,
   isSame,
   type Path,
   tagOf,
@@ -24,39 +28,38 @@ export interface SchemaRuns {
   readonly validate: (input: unknown) => MaybePromise<unknown>;
   /** Like `validate`, after the input has passed through the codec. */
   readonly readBack: (input: unknown) => MaybePromise<unknown>;
-  /** Called for a field that differs between runs, and cannot be stored. */
-  readonly unstable: (field: string) => void;
 }
 
 const NO_VALUE = Symbol('no value');
+/** A test may have frozen the clock. */
+const CLOCK_READS_MAX = 100_000;
 
 export class SchemaDefaults {
   private readonly runs: SchemaRuns;
   private readonly verdicts = new Verdicts();
+  private readonly stable = new Verdicts();
 
   constructor(runs: SchemaRuns) {
     this.runs = runs;
   }
 
-  /** Returns the fields of `output` that are defaults for `input`. */
-  find(input: unknown, output: unknown): MaybePromise<Field[]> {
-    const added: Field[] = [];
-    collectAdded(input, output, [], added);
-    if (added.length === 0) return added;
-    return andThen(all(added.map((field) => this.classify(input, field))), (verdicts) =>
-      added.filter((_, at) => verdicts[at]),
-    );
+  /** Returns those of the added fields that are defaults for `input`. */
+  find(input: unknown, added: readonly Field[]): MaybePromise<Field[]> {
+    const isDefault = (field: Field) =>
+      valueAt(input, field.path) !== null &&
+      ask(this.verdicts, field, () => this.test(input, field));
+    return andThen(all(added.map(isDefault)), (verdicts) => added.filter((_, at) => verdicts[at]));
   }
 
-  private classify(input: unknown, field: Field): MaybePromise<boolean> {
-    const kind = `${field.path.length} ${String(field.path.at(-1))}`;
-    return this.verdicts.of(kind, field.path, () => this.test(input, field)) ?? false;
+  /** Rejects with InvalidValue if readers would differ in a field that `read` adds to the record. */
+  requireStable(added: readonly Field[], read: () => unknown): MaybePromise<unknown> {
+    return all(added.map((field) => ask(this.stable, field, () => testStable(field, read))));
   }
 
   private async test(input: unknown, { path, value }: Field): Promise<boolean> {
-    const { validate, readBack, unstable } = this.runs;
+    const { validate, readBack } = this.runs;
     const keepsValue = async (run: typeof validate, given: unknown): Promise<boolean> => {
-      const changed = given === undefined ? input : withFields(input, [{ path, value: given }]);
+      const changed = withFields(input, [{ path, value: given }]);
       for (let isFirst = true; ; isFirst = false) {
         try {
           return isSame(valueAt(await run(changed), path), value);
@@ -75,9 +78,40 @@ export class SchemaDefaults {
     if (tagOf(value) === 'Date' && (await keepsValue(validate, value))) {
       throw InvalidValue.storedAsText(value, path);
     }
-    if (!(await keepsValue(validate, undefined))) unstable(path.map(String).join('.'));
     return false;
   }
+}
+
+function ask(verdicts: Verdicts, { path }: Field, test: () => Promise<boolean>) {
+  return verdicts.of(`${path.length} ${String(path.at(-1))}`, path, test) ?? false;
+}
+
+/**
+ * The field must change twice in a row. Otherwise a schema that reads a coarse clock would be
+ * rejected now and then.
+ */
+async function testStable({ path, value }: Field, read: () => unknown): Promise<boolean> {
+  const mayBeTime = /Date|Number|String/.test(tagOf(value)) && TIMESTAMP.test(String(value));
+  let last = valueAt(await read(), path);
+  for (let changes = 0; changes < 2; changes += 1) {
+    // A timer would never fire under fake timers, and this takes a millisecond once for each field.
+    const startMs = Date.now();
+    for (let n = 0; mayBeTime && n < CLOCK_READS_MAX && Date.now() === startMs;) n += 1;
+    const next = valueAt(await read(), path);
+    if (differences(last, next).every((at) => at.includes(HIDDEN))) return true;
+    last = next;
+  }
+  throw new InvalidValue(
+    'The schema gives it another value on every read. Set it in the value, or make it a default without a transform.',
+    path,
+  );
+}
+
+/** Returns the fields of `output` that are absent or null in `input`. */
+export function addedFields(input: unknown, output: unknown): Field[] {
+  const added: Field[] = [];
+  collectAdded(input, output, [], added);
+  return added;
 }
 
 function collectAdded(input: unknown, output: unknown, path: Path, added: Field[]): void {
@@ -90,7 +124,8 @@ function collectAdded(input: unknown, output: unknown, path: Path, added: Field[
     if (!hasOwnProperty.call(after, key)) continue;
     const value = after[key];
     const given = hasOwnProperty.call(before, key) ? before![key] : undefined;
-    if (given === undefined && value !== undefined) added.push({ path: [...path, key], value });
+    if (given == null && value !== undefined && value !== given)
+      added.push({ path: [...path, key], value });
     else if (typeof given === 'object') collectAdded(given, value, [...path, key], added);
   }
 }

@@ -3,7 +3,7 @@ import { areSameBytes } from '../../base/bytes.ts';
 import type { ClientContext } from '../client-context.ts';
 import { isFinal, reasonOf } from '../consumer/handler-failure-policy.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
-import { checkBoolean, TOPIC } from '../options/topic.ts';
+import { checkBoolean } from '../options/topic.ts';
 import { copyIfBytes, encodeText } from '../producer/encode-message.ts';
 import { keyText } from '../topic-reader/key-text.ts';
 import type { Bytes, BytesLike } from '../types/bytes.ts';
@@ -21,7 +21,7 @@ import {
 } from './json-codec.ts';
 import { contentsOf, isReadAsBigInt, LargeIntegers } from './large-integers.ts';
 import { andThen, isPromise, type MaybePromise, orElse } from './maybe-promise.ts';
-import { SchemaDefaults } from './schema-defaults.ts';
+import { addedFields, SchemaDefaults } from './schema-defaults.ts';
 import type {
   ConsumedRecord,
   SchemaResult,
@@ -54,21 +54,15 @@ export class ValueFormat<Value> {
     if (codec !== undefined && [codec.encode, codec.decode].some((f) => typeof f !== 'function')) {
       throw new KafkaJSNonRetriableError('codec must have the functions encode and decode.');
     }
-    const unstable = (field: string): void =>
-      this.warnOnce(
-        `The schema of ${topic} gives ${field} another value on every read; set it in the message, or make it a default without a transform.`,
-      );
     this.defaults = new SchemaDefaults({
       validate: this.validate,
       readBack: (input) => andThen(this.readBack(input), ({ output }) => output),
-      unstable,
     });
     this.dropped = new DroppedFields(this.validate);
     this.filler = new DefaultFiller({
       readBack: (input) => this.readBack(input),
       decode: (bytes, given) =>
         this.losslessInput(context.platform.toBytes(encodeText(bytes)), given),
-      unstable,
     });
   }
 
@@ -94,8 +88,7 @@ export class ValueFormat<Value> {
         // The caller may have changed the value while an asynchronous schema ran.
         const given = isPromise(read) && this.codec === undefined ? decode() : value;
         const checked = this.dropped.check(given, plain.input, plain.output, decode);
-        const found = andThen(checked, () => this.defaults.find(plain.input, plain.output));
-        return andThen(found, (fields) => this.filler.fill(value, plain, fields));
+        return andThen(checked, () => this.withDefaults(value, plain));
       });
     }, this.fail);
   }
@@ -127,6 +120,20 @@ export class ValueFormat<Value> {
     }
   }
 
+  private withDefaults(value: unknown, plain: Encoded): MaybePromise<BytesLike> {
+    const { defaults, filler } = this;
+    const added = addedFields(plain.input, plain.output);
+    if (added.length === 0) return plain.bytes;
+    const filled = andThen(defaults.find(plain.input, added), (found) =>
+      filler.fill(value, plain, found),
+    );
+    return andThen(filled, ({ bytes, input, output }) => {
+      const unstored = bytes === plain.bytes ? added : addedFields(input, output);
+      const read = () => afterCall(this.decodeOwn(bytes), this.validateDecoded);
+      return andThen(defaults.requireStable(unstored, read), () => bytes);
+    });
+  }
+
   private bytesOf(value: unknown, bigInts?: BigInts): MaybePromise<BytesLike> {
     if (this.codec === undefined) return encodeJson(value, bigInts);
     return afterCall(this.codec.encode(value), (encoded) => {
@@ -156,14 +163,8 @@ export class ValueFormat<Value> {
       const encode = () => andThen(this.bytesOf(input), (encoded) => encodeText(encoded));
       return andThen(encode(), (first) => {
         if (areSameBytes(first, bytes)) return input;
-        return andThen(encode(), (second) => {
-          // Bytes that differ each time, as with encryption, show no loss.
-          if (!areSameBytes(first, second)) return input;
-          this.warnOnce(
-            `A value of ${this.topic} is stored without its defaults, because its codec does not decode all that it encodes; set those fields in the message.`,
-          );
-          return undefined;
-        });
+        // Bytes that differ each time, as with encryption, show no loss.
+        return andThen(encode(), (second) => (areSameBytes(first, second) ? undefined : input));
       });
     });
   }
@@ -241,10 +242,6 @@ export class ValueFormat<Value> {
     if (attempt === undefined) return { topic, partition, offset, key, value, headers, timestamp };
     // The handler may change the headers, and a retry or a dead letter needs the original ones.
     return { topic, partition, offset, key, value, headers: { ...headers }, timestamp, attempt };
-  }
-
-  private warnOnce(message: string): void {
-    this.context.checker.warnOnce(TOPIC, message.slice(0, 100), () => message);
   }
 
   private readonly fail = (error: unknown, partition?: number, offset?: string): never => {

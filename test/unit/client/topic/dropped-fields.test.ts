@@ -68,7 +68,7 @@ it.each<[string, StandardSchema, valid: unknown, invalid: unknown, field: string
   ['toJSON', User, { row, toJSON: () => user }, { toJSON: () => row }, 'hash'],
   ['a renamed object', renamed, { user }, { user: row }, 'user.hash'],
   ['an object that becomes a string', User.transform(({ id }) => `#${id}`), user, row, 'hash'],
-  ['a random output', User.transform((x) => ({ n: x.id, run: ++runs })), user, row, 'hash'],
+  ['a random output', User.transform((x) => ({ id: x.id + ++runs })), user, row, 'hash'],
   ['a loose object', User.loose().transform(({ id }) => ({ id })), user, row, 'hash'],
   [
     'a filtered array',

@@ -14,17 +14,14 @@ import type { KafkaMessage } from '../../../../src/client/types/consumer.ts';
 type Row = Record<string, number | undefined>;
 
 function topicWith(schema: StandardSchema, codec?: TopicCodec) {
-  const warnings: string[] = [];
-  const checker = { warnOnce: (_: unknown, text: string) => warnings.push(text) };
   const platform = { toBytes: (bytes: Uint8Array) => Buffer.from(bytes) };
   const format = new ValueFormat('t', { schema, codec }, {
-    checker,
     platform,
   } as unknown as ClientContext);
   const send = async (value: unknown) => Buffer.from((await format.encode(value, true))!);
   const read = async (value: Buffer) =>
     (await format.decode(0, { key: null, value } as unknown as KafkaMessage)).value;
-  return { send, read, warnings };
+  return { send, read };
 }
 
 const NAMES = ['v', 'a', 'b'];
@@ -116,16 +113,43 @@ it('a default ID is stored beside a version that must not be', async () => {
   const schema = z
     .object({ id, v: z.number().default(1), amount: z.number() })
     .transform((x) => (x.v === 2 ? x : { ...x, v: 2, amount: x.amount * 100 }));
-  const { send, read, warnings } = topicWith(schema);
+  const { send, read } = topicWith(schema);
   const stored = await send({ amount: 5 });
   expect(JSON.parse(String(stored))).toEqual({ amount: 5, id: expect.any(String) });
   expect(await read(stored)).toMatchObject({ amount: 500, v: 2 });
-  expect(warnings).toEqual([]);
 });
 
 it('a default ID is stored although a transform gives another field a new value on each run', async () => {
-  const schema = z.object({ id }).transform((x) => ({ ...x, seen: (count += 1) }));
-  expect(String(await topicWith(schema).send({}))).toMatch(/^\{"id":"id-\d+"\}$/);
+  const schema = z
+    .object({ id, n: z.number() })
+    .transform((x) => ({ ...x, n: x.n + (count += 1) }));
+  expect(String(await topicWith(schema).send({ n: 1 }))).toMatch(/^\{"n":1,"id":"id-\d+"\}$/);
+});
+
+const now = z.number().default(() => Date.now());
+const UNSTABLE = /field at: .*another value on every read/;
+const LOSSY: TopicCodec = {
+  encode: (value) => JSON.stringify(value),
+  decode: (bytes) =>
+    JSON.parse(String(bytes), (_, one) => (typeof one === 'number' ? Math.round(one) : one)),
+};
+
+it.each<[string, z.ZodType, TopicCodec?]>([
+  ['a transformed ID', id.transform((text) => `order-${text}`)],
+  ['a transformed time', now.transform((ms) => new Date(ms))],
+  ['an ID that a lossy codec cannot store', id, LOSSY],
+  ['a time that a lossy codec cannot store', now, LOSSY],
+])('%s is rejected each time, unless the value has it', async (_, at, codec) => {
+  const { send } = topicWith(z.object({ at, amount: z.number() }), codec);
+  for (let n = 0; n < 3; n += 1) await expect(send({ amount: 5.25 })).rejects.toThrow(UNSTABLE);
+  const given = { at: at.safeParse(1).success ? 1 : 'a', amount: 5.25 };
+  expect(String(await send(given))).toBe(JSON.stringify(given));
+});
+
+it('a time that a transform derives from the value is accepted', async () => {
+  const schema = z.object({ ms: z.number() }).transform(({ ms }) => ({ ms, at: new Date(ms) }));
+  const value = { ms: Date.now() };
+  expect(String(await topicWith(schema).send(value))).toBe(JSON.stringify(value));
 });
 
 class Money {
@@ -143,13 +167,12 @@ it.each<[string, (cents: number) => unknown]>([
   ['a function', (cents) => ({ get: () => cents })],
   ['an ArrayBuffer', (cents) => new ArrayBuffer(cents)],
 ])('beside an object with %s, a default ID is stored and a version is not', async (_, wrap) => {
-  const { send, warnings } = topicWith(
+  const { send } = topicWith(
     versioned.extend({ id }).transform((x) => ({ id: x.id, v: 2, price: wrap(centsOf(x)) })),
   );
   for (let n = 0; n < 3; n += 1) {
     expect(String(await send({ amount: 5 }))).toMatch(/^\{"amount":5,"id":"id-\d+"\}$/);
   }
-  expect(warnings).toEqual([]);
 });
 
 it.each([
@@ -179,7 +202,9 @@ it.each([
 
 it('a random transform beside a constant default costs further runs only at first', async () => {
   let runs = 0;
-  const { send } = topicWith(versioned.extend({ id }).transform((x) => ({ ...x, at: ++runs })));
+  const { send } = topicWith(
+    versioned.extend({ id }).transform((x) => ({ ...x, amount: x.amount + ++runs })),
+  );
   await send({ amount: 5 });
   runs = 0;
   expect(String(await send({ amount: 6 }))).toMatch(/^\{"amount":6,"id":"id-\d+"\}$/);
@@ -192,8 +217,14 @@ it('a null is stored as null, whatever the schema makes of it', async () => {
     .nullable()
     .transform((degrees) => degrees ?? 0);
   expect(String(await topicWith(z.array(reading)).send([21, null, 23]))).toBe('[21,null,23]');
-  const { send } = topicWith(v.object({ id: v.nullish(v.string(), () => `id-${++count}`) }));
+  const { send } = topicWith(v.object({ id: v.nullish(v.string(), 'none') }));
   expect(String(await send({ id: null }))).toBe('{"id":null}');
+});
+
+it('a null that each reader would replace with its own ID is rejected', async () => {
+  const { send } = topicWith(v.object({ at: v.nullish(v.string(), () => `id-${++count}`) }));
+  expect(String(await send({}))).toMatch(/^\{"at":"id-\d+"\}$/);
+  await expect(send({ at: null })).rejects.toThrow(UNSTABLE);
 });
 
 const LEAVES = {
@@ -365,15 +396,10 @@ it('a field that differs on each run does not hide an upgrade, nor cost a defaul
   );
 });
 
-it('a default is left out if the codec decodes less than it encodes', async () => {
-  const { send, warnings } = topicWith(z.object({ id, amount: z.number() }), {
-    encode: (value) => JSON.stringify(value),
-    decode: (bytes) =>
-      JSON.parse(String(bytes), (_, one) => (typeof one === 'number' ? Math.round(one) : one)),
-  });
-  expect(String(await send({ amount: 5 }))).toMatch(/^\{"amount":5,"id":"id-\d+"\}$/);
+it('a constant default is left out if the codec decodes less than it encodes', async () => {
+  const { send } = topicWith(versioned, LOSSY);
+  expect(String(await send({ amount: 5 }))).toBe('{"amount":5,"v":1}');
   expect(String(await send({ amount: 5.25 }))).toBe('{"amount":5.25}');
-  expect(warnings).toEqual([expect.stringContaining('without its defaults')]);
 });
 
 it.each([0, 1])('a codec that converts a date stores defaults (nonce step: %i)', async (by) => {

@@ -105,14 +105,14 @@ describe('defaults', () => {
       expect(logs).toEqual([]);
     }));
 
-  it('that cannot be stored are reported', () =>
-    withKafka(async (kafka, logs) => {
+  it('that cannot be stored are rejected', () =>
+    withKafka(async (kafka) => {
       const dated = z.object({ at: z.date().default(() => new Date(5)) });
       const sent = kafka.topic('orders', { schema: dated }).send({ value: {} });
       await expect(sent).rejects.toThrow(/field at.*z\.coerce\.date\(\)/);
       const schema = z.object({}).transform(() => ({ id: nextId() }));
-      await kafka.topic('orders', { schema }).send([{ value: {} }, { value: {} }]);
-      expect(logs).toEqual([expect.stringContaining('gives id another value on every read')]);
+      const random = kafka.topic('orders', { schema }).send({ value: {} });
+      await expect(random).rejects.toThrow(/field id.*another value on every read/);
     }));
 });
 
