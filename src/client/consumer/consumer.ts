@@ -223,7 +223,9 @@ export class FlotillaConsumer {
     this.context.client.checker.check(SEEK, position);
     const { topic, partition, offset } = position;
     const tp = partitionOf({ topic, partition });
-    const start = startOf(offset);
+    const given = startOf(offset);
+    // As in kafkajs, -1 follows `fromBeginning`: `fetchOffsets` returns it if nothing is committed.
+    const start = given === 'latest' ? this.topics.startOf(tp.topic) : given;
     this.checkRunning();
     if (this.current) this.current.seek(tp, start);
     else this.seeks.set(tp, start);

@@ -4,7 +4,7 @@ import type { Consumer, EachBatchPayload } from 'kafkajs';
 import { program } from './compare.ts';
 import { after, gate, idle, payloads, status, type Trial, until, untyped } from './trial.ts';
 
-const TO_END = "The offset `'-1'`, and `resetOffsets` without `earliest`";
+const TO_END = "`'-1'` in `setOffsets`, and `resetOffsets` without `earliest`";
 
 async function seekAtStart(t: Trial, offset: string, autoCommit = true): Promise<Consumer> {
   await t.fill(3);
@@ -293,13 +293,9 @@ export const OFFSETS = [
 
   program('seeks to -2', async (t) => idle(await seekAtStart(t, '-2'))),
 
-  program('seeks to -1', async (t) => idle(await seekAtStart(t, '-1')), {
-    [TO_END]: { seen: ['0 1 2', ''] },
-  }),
+  program('seeks to -1', async (t) => idle(await seekAtStart(t, '-1'))),
 
-  program('seeks to -1 without autoCommit', async (t) => idle(await seekAtStart(t, '-1', false)), {
-    [TO_END]: { seen: ['0 1 2', ''] },
-  }),
+  program('seeks to -1 without autoCommit', async (t) => idle(await seekAtStart(t, '-1', false))),
 
   program(
     'resets its offsets without earliest',

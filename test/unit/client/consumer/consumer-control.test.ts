@@ -43,8 +43,9 @@ describeInBoth('controlling a running consumer', (classicOnly) => {
     consumer.seek({ topic: 't', partition: 0, offset: '-1' });
     await world.sim.runFor(100);
     world.broker.produce('t', 1);
-    await world.until(() => seen.length === 10);
-    expect(seen.slice(3)).toEqual(['2', '3', '0', '1', '2', '3', '4']);
+    await world.until(() => seen.at(-1) === '4');
+    // As in kafkajs, -1 follows `fromBeginning`.
+    expect(seen.slice(3).join(' ')).toBe('2 3 0 1 2 3 0 1 2 3 4');
     await world.until(() => world.broker.committed(GROUP, 't') === 5);
   });
 

@@ -171,10 +171,12 @@ describeInBoth('a consumer', (classicOnly) => {
     const seen: string[] = [];
     const first = world.consumer();
     await world.sim.run(first.connect());
-    await world.sim.run(first.subscribe({ topics: ['t'], fromBeginning: true }));
+    await world.sim.run(first.subscribe({ topics: ['t'] }));
     const run = first.run({ eachMessage: collecting(seen) });
     first.pause([{ topic: 't' }]);
     await world.sim.run(run);
+    first.seek({ topic: 't', partition: 0, offset: '0' });
+    await world.sim.runFor(1000);
     first.seek({ topic: 't', partition: 0, offset: '-1' });
     await world.sim.runFor(1000);
     await world.sim.run(first.disconnect());
