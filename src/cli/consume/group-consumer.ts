@@ -6,7 +6,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { countOf, showBytes } from '../../base/format-units.ts';
 import type { KafkaBatch } from '../../client/consumer/kafka-batch.ts';
-import type { Consumer, StreamBatch } from '../../client/types/consumer.ts';
+import type { Consumer, StreamBatch, StreamOptions } from '../../client/types/consumer.ts';
 import { ClusterClient } from '../connect/cluster-client.ts';
 import type { ConnectionFactory } from '../connect/connection-factory.ts';
 import { orAborted } from '../../platform/timers.ts';
@@ -95,7 +95,9 @@ async function writeBatches(
   { client, topic, options, interrupted }: GroupConsumeRun,
 ): Promise<void> {
   const decode = options.isRaw === true ? same : decodesRecords(topic, (call) => client.use(call));
-  const stream = consumer.stream();
+  const { LEAVES_RETRIES } = await import('../../client/consumer/earlier-retry-topics.ts');
+  const streaming: StreamOptions & Record<symbol, true> = { [LEAVES_RETRIES]: true };
+  const stream = consumer.stream(streaming);
   for (;;) {
     const next = await orAborted(stream.next(), interrupted);
     if (next === undefined || next.done === true) return;

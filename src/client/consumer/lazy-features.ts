@@ -5,3 +5,4 @@
  */
 export { createRecordWorkers } from './record-workers.ts';
 export { RetryTopicRouter } from './retries/retry-topic-router.ts';
+export { takeOverRetries } from './retries/waiting-retries.ts';

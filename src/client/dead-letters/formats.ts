@@ -1,7 +1,7 @@
 /**
  * The two record formats of a dead letter. Brokers write those of a share group, with the headers
  * of KIP-1191. Consumers write those of a consumer group, with the headers of a retry topic and the
- * dead letter's id as the key.
+ * dead letter's id, or `groupParkedKey`, as the key.
  */
 import { DEAD_LETTER_HEADERS, SOURCE_TIMESTAMP_HEADER } from '../../api/share/requests.ts';
 import type { DeadLetterSource } from '../../api/views/dead-letter-count.ts';
@@ -16,6 +16,7 @@ import {
   factsIn,
   groupOfParkedTopic,
   groupOfRetryTopic,
+  groupParkedKey,
   isRetryHeader,
   KEY_HEADER,
   NO_VALUE_HEADER,
@@ -163,7 +164,8 @@ function consumerLetterIn(record: RecordView, place: RecordLocation): DeadLetter
   const facts = retryFactsIn(record);
   if (facts === undefined || record.key === null || record.value === null) return undefined;
   const id = parkedId(facts);
-  if (decoder.decode(record.key) !== id) return undefined;
+  const key = decoder.decode(record.key);
+  if (key !== id && key !== groupParkedKey(facts)) return undefined;
   const { topic, partition, retryIn } = facts;
   return {
     id,

@@ -83,8 +83,9 @@ async function unsettledIn(
     if (letter !== undefined) {
       open.set(record.offset, letter);
       if (groupType === 'share') continue;
-      if (!sinceTombstone.has(letter.id)) sinceTombstone.set(letter.id, []);
-      sinceTombstone.get(letter.id)!.push(letter);
+      const key = decoder.decode(record.key!);
+      if (!sinceTombstone.has(key)) sinceTombstone.set(key, []);
+      sinceTombstone.get(key)!.push(letter);
     }
     // A dead letter is never a receipt. Otherwise, a producer could forge one by putting the
     // receipt header on a record that then fails.

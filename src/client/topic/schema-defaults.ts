@@ -96,7 +96,7 @@ async function testStable({ path, value }: Field, read: () => unknown): Promise<
   for (let changes = 0; changes < 2; changes += 1) {
     // A timer would never fire under fake timers, and this takes a millisecond once for each field.
     const startMs = Date.now();
-    for (let n = 0; mayBeTime && n < CLOCK_READS_MAX && Date.now() === startMs;) n += 1;
+    for (let left = mayBeTime ? CLOCK_READS_MAX : 0; left > 0 && Date.now() === startMs;) left -= 1;
     const next = valueAt(await read(), path);
     if (differences(last, next).every((at) => at.includes(HIDDEN))) return true;
     last = next;

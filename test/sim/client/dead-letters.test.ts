@@ -150,6 +150,33 @@ it.each([false, true])(
     }),
 );
 
+it.each(['describeTopicConfig', 'alterTopicConfig'] as const)(
+  'groups that share a compacted topic have different keys if %s is refused',
+  (method) =>
+    withAdmin(async (world, admin) => {
+      await admin.createTopics({ topics: [{ topic: 'dead', configEntries: COMPACT }] });
+      for (const id of world.cluster.ids) {
+        world.cluster.broker(id)[method] = (): Promise<never> =>
+          Promise.reject(new BrokerError('TOPIC_AUTHORIZATION_FAILED'));
+      }
+      await send(world, numbered(1));
+      const billing = await failing(world, groupId, 'dead');
+      await failing(world, 'shipping', 'dead');
+      const keys = new Set<string>();
+      const tp = { topic: 'dead', partition: 0 };
+      for await (const { key } of recordsOf(world.cluster.broker(1), tp, {}))
+        keys.add(Buffer.from(key!).toString());
+      expect(keys.size).toBe(2);
+      // An older tool settles a third group's dead letter of that record.
+      await send(world, [{ key: 'orders/0/0', value: null }], 'dead');
+      billing.isRepaired = true;
+      await admin.retryDeadLetters({ groupId, deadLetterTopic: 'dead' });
+      await world.until(() => billing.handled.length === 1);
+      expect(await ids(admin, groupId, 'dead')).toEqual([]);
+      expect(await ids(admin, 'shipping', 'dead')).toEqual(['orders/0/0']);
+    }),
+);
+
 it('the tombstone of an older tool settles a dead letter', () =>
   withAdmin(async (world, admin) => {
     await admin.createTopics({ topics: [{ topic: PARKED, configEntries: COMPACT }] });

@@ -2,6 +2,8 @@
 // one config resets no other. Method: real clients, simulated brokers.
 import { describe, expect, it } from 'vitest';
 import { ConfigResourceTypes, type Admin } from '../../../src/client/index.ts';
+import { LEAVES_RETRIES } from '../../../src/client/consumer/earlier-retry-topics.ts';
+import type { ConsumerRunConfig, StreamOptions } from '../../../src/client/types/consumer.ts';
 import { BrokerError } from '../../../src/model/errors.ts';
 import { ClientWorld, TOPIC } from '../../support/client-world.ts';
 
@@ -118,6 +120,59 @@ describe.each(Object.entries(ALL))('%s', (_, start) => {
       expect(await handledBy(world, start, 30_000)).toEqual([1]);
     }));
 });
+
+async function runPlain(world: ClientWorld, run: ConsumerRunConfig, topic: string): Promise<void> {
+  const consumer = world.kafka().consumer({ groupId: 'g' });
+  await consumer.connect();
+  await consumer.subscribe({ topics: [topic] });
+  await consumer.run(run);
+  await Promise.race([consumer.closed, world.pause(1000)]).finally(() => consumer.disconnect());
+}
+
+const idle = async (): Promise<void> => undefined;
+
+it.each<[string, (world: ClientWorld, topic: string) => Promise<void>]>([
+  ['eachBatch', (world, topic) => runPlain(world, { eachBatch: idle }, topic)],
+  [
+    'autoCommit',
+    (world, topic) => runPlain(world, { eachMessage: idle, autoCommit: false }, topic),
+  ],
+  [
+    'startAt',
+    async (world, topic) => {
+      const options = { groupId: 'g', startAt: () => undefined };
+      await using consumer = world.kafka().topic(topic).consumer(options);
+      await consumer.run(idle);
+    },
+  ],
+])('a consumer with %s starts only if its topic has no waiting retries', (_, start) =>
+  ClientWorld.run({}, async (world) => {
+    await leaveRetries(world, [0]);
+    await expect(start(world, TOPIC)).rejects.toThrow('g.retry.20s');
+    await (await adminOf(world)).createTopics({ topics: [{ topic: 'other' }] });
+    await start(world, 'other');
+    await using finisher = orders(world).consumer({ groupId: 'g' });
+    await finisher.run(idle);
+    await world.pause(25_000);
+    await finisher.stop();
+    await start(world, TOPIC);
+  }),
+);
+
+it('the stream of `flotilla consume` reads although retries wait', () =>
+  ClientWorld.run({}, async (world) => {
+    await leaveRetries(world, [0]);
+    await send(world, [1]);
+    await using consumer = world.kafka().consumer({ groupId: 'g' });
+    await consumer.connect();
+    await consumer.subscribe({ topics: [TOPIC] });
+    const values: string[] = [];
+    for await (const batch of consumer.stream({ [LEAVES_RETRIES]: true } as StreamOptions)) {
+      values.push(...batch.messages.map(({ value }) => String(value)));
+      break;
+    }
+    expect(values).toEqual(['1']);
+  }));
 
 it("a consumer does not read another framework's retry topic", () =>
   ClientWorld.run({}, async (world) => {

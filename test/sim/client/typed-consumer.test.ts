@@ -7,6 +7,7 @@ import { explanationOf } from '../../../src/broker/diagnostics/groups/collect-di
 import { viewGroup } from '../../../src/broker/diagnostics/groups/group-view.ts';
 import { checkRetry } from '../../../src/cli/dead-letters/change.ts';
 import { MessageCursor } from '../../../src/client/consumer/message-cursor.ts';
+import { putBack } from '../../../src/client/dead-letters/actions.ts';
 import { listDeadLetters } from '../../../src/client/dead-letters/list-dead-letters.ts';
 import type { Topic, TopicConsumerOptions, TopicRecord } from '../../../src/client/index.ts';
 import type { ConsumedRecord } from '../../../src/client/topic/types.ts';
@@ -512,13 +513,16 @@ describe.each(['classic', 'consumer'] as const)('with the %s protocol', (groupPr
       const retry = (id: string) =>
         withAdmin(world, (admin) => admin.retryDeadLetters({ groupId: 'g', ids: [id] }));
       await (await run(ordersOn(world), true)).stop();
-      await retry('orders/0/0');
 
       const plain = await run(world.kafka().topic<{ id: unknown }>(TOPIC), false);
       await expect(retry('orders/0/1')).rejects.toThrow(/g\.retry\.0ms.*deadLetters/);
-      const queue = { groupId: 'g', groupType: 'consumer', topic: 'g.parked' } as const;
-      const letters = await listDeadLetters(broker, queue);
+      const now = () => Math.floor(world.simulation.clock('admin').now());
+      const queue = { groupId: 'g', groupType: 'consumer', topic: 'g.parked', now } as const;
+      const [first, ...letters] = await listDeadLetters(broker, queue);
       expect(letters).toHaveLength(1);
+      // This skips the check, as a retry does that races with the consumer's start.
+      await Array.fromAsync(putBack(broker, queue, [first!]));
+      await world.pause(20_000);
       await expect(checkRetry(broker, queue, letters)).rejects.toThrow('g.retry.0ms');
       const { findings } = (await explanationOf(broker, 'g'))!;
       expect(findings[0]).toMatchObject({ kind: 'unread-retries', level: 'problem' });

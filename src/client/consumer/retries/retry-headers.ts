@@ -116,3 +116,11 @@ export function factsIn(
 export function parkedId({ topic, partition, offset }: RetryFacts): string {
   return `${topic}/${partition}/${offset}`;
 }
+
+/**
+ * The key of a dead letter in a topic that groups may share, and that may be compacted. Tools up to
+ * 0.13.0 list only those whose key is `parkedId`.
+ */
+export function groupParkedKey(facts: RetryFacts): string {
+  return `${parkedId(facts)} ${groupOfRetryTopic(facts.retryIn ?? '')}`;
+}

@@ -29,6 +29,7 @@ import type { RetryTopics, SubscribedTopics } from '../subscribed-topics.ts';
 import { TopicPartitionMap } from '../topic-partition-map.ts';
 import {
   factsIn,
+  groupParkedKey,
   isRetryHeader,
   KEY_HEADER,
   NO_VALUE_HEADER,
@@ -91,6 +92,7 @@ export class RetryTopicRouter {
   private members: { atMs: number; topics: Promise<(readonly string[])[]> } | undefined;
   /** The delays of all of the group's retry topics. */
   private knownDelaysMs: readonly number[] = [];
+  private parkedKeyOf = parkedId;
   private connecting: Promise<void> | undefined;
 
   constructor(modules: RouterModules, options: WantedTopics) {
@@ -113,7 +115,12 @@ export class RetryTopicRouter {
         `This consumer cannot subscribe to ${parkIn}: its own parked records would come back to it.`,
       );
     }
-    const readable = await openRetryTopics(this.context.cluster, this.options, topics.sources);
+    const { delays: readable, mayCompact } = await openRetryTopics(
+      this.context.cluster,
+      this.options,
+      topics.sources,
+    );
+    if (mayCompact) this.parkedKeyOf = groupParkedKey;
     const { delaysMs } = readable;
     this.knownDelaysMs = delaysMs;
     return {
@@ -200,7 +207,8 @@ export class RetryTopicRouter {
         this.modules.topics.has(retryTopicOf(groupId, ms)),
       );
       const retryIn = retryTopicOf(groupId, Math.min(...read, ...delaysMs));
-      await this.move(record, parkIn, parkedMessage(message, { ...facts, retryIn }));
+      const parked = { ...facts, retryIn };
+      await this.move(record, parkIn, parkedMessage(message, parked, this.parkedKeyOf(parked)));
       const logged = { topic, partition, offset, recordTimestamp: timestamp, failures, reason };
       return this.context.logger.warn(`Parked a record in ${parkIn}`, logged);
     }
@@ -320,9 +328,13 @@ function retriedMessage({ key, value, headers }: KafkaMessage, facts: RetryFacts
   return { key, value, headers: { ...withoutFacts(headers), ...toHeaders(facts) } };
 }
 
-function parkedMessage({ key, value, headers }: KafkaMessage, facts: RetryFacts): Message {
+function parkedMessage(
+  { key, value, headers }: KafkaMessage,
+  facts: RetryFacts,
+  parkedKey: string,
+): Message {
   return {
-    key: parkedId(facts),
+    key: parkedKey,
     value: value ?? '',
     headers: {
       ...withoutFacts(headers),

@@ -20,19 +20,24 @@ export interface WantedTopics {
   readonly parkIn: string;
 }
 
-/**
- * Creates any of the group's retry topics and its dead-letter topic that do not exist yet. Returns
- * the configured delays, and those of the group's other retry topics that this client may read.
- */
+interface OpenTopics {
+  /** The configured delays, and those of the group's other retry topics that this client may read. */
+  readonly delays: ReadableDelays;
+  /** True if compaction may remove a dead letter for another group's with the same key. */
+  readonly mayCompact: boolean;
+}
+
+/** Creates any of the group's retry topics and its dead-letter topic that do not exist yet. */
 export async function openRetryTopics(
   cluster: Cluster,
   wanted: WantedTopics,
   sources: readonly string[],
-): Promise<ReadableDelays> {
+): Promise<OpenTopics> {
   const { groupId, delaysMs, parkIn } = wanted;
   const existing = await listTopics(cluster);
   const found = [...delaysMs, ...existing.flatMap((name) => retryDelayOf(groupId, name) ?? [])];
-  if (delaysMs.length === 0) return readable(cluster, wanted, found);
+  if (delaysMs.length === 0)
+    return { delays: await readable(cluster, wanted, found), mayCompact: false };
   const isMissing = (name: string): boolean => !existing.includes(name);
   // Retried dead letters have a topic without a delay, so that they wait behind no other retry.
   const immediate = retryTopicOf(groupId, 0);
@@ -40,9 +45,8 @@ export async function openRetryTopics(
   const isComplete = ![...needed, immediate].some(isMissing);
   const bytesMax = isComplete ? undefined : await largestBatchOf(cluster, sources);
   for (const name of needed) if (isMissing(name)) await create(cluster, wanted, name, bytesMax);
-  if (!isMissing(parkIn) && parkIn !== parkedTopicOf(groupId)) {
-    await stopCompaction(cluster, parkIn);
-  }
+  const mayBeShared = !isMissing(parkIn) && parkIn !== parkedTopicOf(groupId);
+  const mayCompact = mayBeShared && !(await stopCompaction(cluster, parkIn));
   if (isMissing(immediate) && !needed.has(immediate)) {
     // The application may have permissions only for the topics of its own delays.
     await create(cluster, wanted, immediate, bytesMax).then(
@@ -50,7 +54,7 @@ export async function openRetryTopics(
       () => undefined,
     );
   }
-  return readable(cluster, wanted, found);
+  return { delays: await readable(cluster, wanted, found), mayCompact };
 }
 
 async function readable(
@@ -85,24 +89,23 @@ export async function repairTopic(
 
 /**
  * Older consumers create a compacted dead-letter topic. If groups share it, compaction keeps only
- * one group's dead letter for each record.
+ * one group's dead letter for each record. Resolves with false if the topic may still be compacted.
  */
-async function stopCompaction(cluster: Cluster, topic: string): Promise<void> {
-  const entries = await cluster
-    .request('DescribeConfigs', (broker) => broker.describeTopicConfig(topic), { retry: false })
-    .catch(() => []);
-  const policy = entries.find(({ name }) => name === 'cleanup.policy')?.value ?? '';
-  if (!policy.includes('compact')) return;
-  const changes = policy.includes('delete') ? { 'cleanup.policy': 'delete' } : APPEND_ONLY;
-  const { logger } = cluster.options;
+async function stopCompaction(cluster: Cluster, topic: string): Promise<boolean> {
   try {
-    await cluster.request('AlterConfigs', (broker) => broker.alterTopicConfig(topic, changes));
-    logger.info('Turned off compaction of the dead-letter topic', { topic });
-  } catch (error) {
-    logger.warn(
-      `${topic} is compacted, so groups that share it can lose dead letters. Set its cleanup.policy to delete and its retention.ms to -1.`,
-      { error: String(error) },
+    const entries = await cluster.request(
+      'DescribeConfigs',
+      (broker) => broker.describeTopicConfig(topic),
+      { retry: false },
     );
+    const policy = entries.find(({ name }) => name === 'cleanup.policy')?.value ?? '';
+    if (!policy.includes('compact')) return true;
+    const changes = policy.includes('delete') ? { 'cleanup.policy': 'delete' } : APPEND_ONLY;
+    await cluster.request('AlterConfigs', (broker) => broker.alterTopicConfig(topic, changes));
+    cluster.options.logger.info('Turned off compaction of the dead-letter topic', { topic });
+    return true;
+  } catch {
+    return false;
   }
 }
 
