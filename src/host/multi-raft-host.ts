@@ -240,7 +240,7 @@ export class MultiRaftHost {
   }
 
   run(): void {
-    if (this.peers.excludeIfRemoved()) return;
+    if (this.peers.removal.excludeIfRemoved()) return;
     if (!this.stopped) this.ticker.start();
     this.marks.run(this.peers);
   }
@@ -271,7 +271,7 @@ export class MultiRaftHost {
     if (!(await this.files.lockFence())) {
       throw new BrokerError('KAFKA_STORAGE_ERROR', 'The fence cannot be stored; check the disk.');
     }
-    await this.peers.fence(lost, survivors);
+    await this.peers.removal.fence(lost, survivors);
   }
 
   /**

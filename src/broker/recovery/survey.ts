@@ -60,7 +60,7 @@ export class Survey {
     const { raft } = host.replica(partitionKey(METADATA_PARTITION)) ?? {};
     const members = raft === undefined ? [] : membersOf(raft.configuration);
     const known = [...image.brokers, ...members].map(({ nodeId }) => nodeId);
-    const stored = broker.recovery.isUnfinished ? host.peers.survivors : [];
+    const stored = broker.recovery.isUnfinished ? host.peers.removal.survivors : [];
     const awaited = stored.filter((id) => image.brokerState(id) !== 'removed');
     const ids = [...new Set([broker.self, ...known, ...awaited])].toSorted((a, b) => a - b);
     this.survivors = ids.filter((id) => host.peers.isConnected(id));

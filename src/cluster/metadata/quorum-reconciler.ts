@@ -121,7 +121,7 @@ export class QuorumReconciler {
     const { host, image } = this.modules;
     const removed = image().removedBrokers.map(({ nodeId }) => nodeId);
     const leaving = removed.filter((id) => !host.peers.isRemoved(id));
-    host.peers.remove(leaving.filter((id) => hasLeft(replica, id)));
+    host.peers.removal.remove(leaving.filter((id) => hasLeft(replica, id)));
   }
 
   private sendRemovalNotice(turn: number): void {
@@ -136,7 +136,11 @@ export class QuorumReconciler {
     // Do not send the removal notice if a new broker has since joined at the removed broker's
     // address.
     if (brokers.some((broker) => broker.host === name && broker.peerPort === port)) return;
-    void host.peers.sendRemovalNotice({ nodeId, directoryId, address: { host: name, port } });
+    void host.peers.removal.sendRemovalNotice({
+      nodeId,
+      directoryId,
+      address: { host: name, port },
+    });
   }
 
   private isLost(broker: NodeId, isSilent: boolean): boolean {

@@ -19,23 +19,24 @@ import {
   handshakeForBulk,
   handshakeForTunnel,
   HandshakeRejected,
-  removedFrom,
   type HandshakeModules,
   type OtherProtocol,
   type Refusal,
 } from './handshake.ts';
 import { decodePeerFrame, encodePeerFrame } from '../wire/peer-codec.ts';
 import { UnknownPeers, type MetadataView } from './unknown-peers.ts';
-import { type Hello, encodeHello } from './handshake-frame-codec.ts';
+import { type Hello } from './handshake-frame-codec.ts';
 import type { PeerIdentities } from './peer-identities.ts';
 import type { PartitionItem, PeerItem, PeerRequest } from '../wire/peer-item.ts';
 import { PeerLink, type PeerLinkModules, type PeerLinkOptions } from './peer-link.ts';
 import type { Piece } from '../wire/snapshot-chunks.ts';
 import { ForwardedRequests } from './forwarded-requests.ts';
-import { askAt, type IdentityCheckModules } from './identity-check.ts';
+import { askAt } from './identity-check.ts';
 import { outdatedReason, type StartHistory } from '../files/start-history.ts';
 import type { RemovedPeers } from './removed-peers.ts';
 import type { Tunnel } from './tunnel.ts';
+import { checkDuplicateBroker } from './duplicate-brokers.ts';
+import { PeerRemoval } from './peer-removal.ts';
 import { Tunnels } from './tunnels.ts';
 import { AddressDiscovery } from './address-discovery.ts';
 
@@ -97,16 +98,10 @@ export interface PeerConnectionsModules {
 
 const SHOWN_REFUSALS_MAX = 100;
 const NONCE_BYTES = 16;
-/**
- * Suppose that a peer is connected, and a second process connects with the same identity. If the
- * first connection stays silent for this long, the peer is assumed to have restarted. Otherwise the
- * second process is rejected as a duplicate. Must be shorter than the handshake timeout.
- */
-const SILENT_MS_MAX = 2000;
 /** About how many empty frames a broker sends per heartbeat, until `IDLE_MS_MAX` requires more. */
 const IDLE_FRAMES_PER_BEAT = 5;
 /**
- * The longest gap between the frames of an unused link. It is well below `SILENT_MS_MAX`, and below
+ * The longest gap between the frames of an unused link. It is well below `SILENT_MS_MAX` of duplicate-brokers.ts, and below
  * the 1.5 seconds of silence that a peer of any version and configuration tolerates.
  */
 const IDLE_MS_MAX = 800;
@@ -124,6 +119,7 @@ export class PeerConnections {
   private readonly forwarded: ForwardedRequests;
   /** Client connections that this broker tunnels to a peer, or that a peer tunnels to it. */
   readonly tunnels: Tunnels;
+  readonly removal: PeerRemoval;
   private handleRequest: RequestHandler | undefined;
   private busyAnswer: Answer | undefined;
   private otherProtocol: OtherProtocol | undefined;
@@ -133,16 +129,8 @@ export class PeerConnections {
   private readonly absent = new Map<NodeId, string>();
   private readonly lostAtMs = new Map<NodeId, number>();
   private readonly shownRefusals = new Set<string>();
-  /** The fenced brokers that were found to have fenced this one too. */
-  readonly rivals = new Set<NodeId>();
-  /** The rival because of which this broker has stopped. */
-  yieldedTo: NodeId | undefined;
-  /** Whether the metadata shows that every fenced broker has been replaced. The broker sets this. */
-  isComplete = (): boolean => false;
   /** The broker sets this. */
   hasCurrentMetadata = (): boolean => false;
-  /** See `HandshakeModules`. The broker sets this. */
-  successorOf = (_peer: NodeId): string | undefined => undefined;
 
   constructor(options: PeerConnectionsOptions, modules: PeerConnectionsModules) {
     this.options = options;
@@ -162,6 +150,15 @@ export class PeerConnections {
       metadataPartition: modules.metadataPartition,
       makeLink: (unknownPeer) => this.makeUnknownPeerLink(unknownPeer),
     });
+    const parts = { self: options.self, links: this.links, discovery: this.discovery };
+    this.removal = new PeerRemoval({
+      ...modules,
+      ...parts,
+      directories: this.directories,
+      connected: () => this.connected(),
+      disconnect: (peer) => this.disconnect(peer),
+      stop: () => this.stop(),
+    });
     this.handshake = {
       clock: modules.clock,
       identities: modules.identities,
@@ -169,15 +166,20 @@ export class PeerConnections {
       self: options.self,
       expectedDirectory: (peer) => this.directories.get(peer),
       isRemoved: (peer) => this.removed.has(peer),
-      isComplete: () => this.isComplete(),
-      successorOf: (peer) => this.successorOf(peer),
+      isComplete: () => this.removal.isComplete(),
+      successorOf: (peer) => this.removal.successorOf(peer),
       hosts: () => this.discovery.hosts(),
       linkOf: (peer) => this.links.get(peer),
       unknownPeers: this.unknownPeers,
       acceptTunnel: (peer, client) => this.tunnels.accept(peer, client),
       drawNonce: () => uuid(uuidToText(modules.random.bytes(NONCE_BYTES))),
       acceptBulk: (peer, nonce) => this.links.get(peer)?.acceptBulk(nonce),
-      checkDuplicateBroker: (hello) => this.checkDuplicateBroker(hello),
+      checkDuplicateBroker: (hello) =>
+        checkDuplicateBroker(hello, {
+          ...parts,
+          starts: modules.starts,
+          address: () => this.address,
+        }),
       lostDisk: (peer, reason) => {
         if (this.links.has(peer)) this.markAbsent(peer, reason.replace(/\.$/, ''));
       },
@@ -290,90 +292,6 @@ export class PeerConnections {
     }
   }
 
-  /**
-   * Disconnects from brokers that have left the cluster permanently. If the list includes this
-   * broker itself, it disconnects from all of its peers.
-   */
-  remove(peers: readonly NodeId[]): void {
-    if (peers.every((peer) => this.removed.has(peer))) return;
-    this.fence(peers).catch((error: unknown) => this.removalNotStored(error));
-  }
-
-  /** Like `remove`, but resolves when the removal is durable. */
-  fence(peers: readonly NodeId[], survivors: readonly NodeId[] = []): Promise<void> {
-    for (const survivor of survivors) this.removed.addSurvivor(survivor);
-    for (const peer of peers) {
-      if (this.removed.has(peer)) continue;
-      this.removed.add(peer);
-      const { nodeId, clusterId } = this.options.self;
-      if (peer === nodeId) this.exclude(removedFrom(clusterId, peer));
-      this.links.get(peer)?.stop();
-      this.links.delete(peer);
-      this.absent.delete(peer);
-      this.discovery.forget(peer);
-      this.unknownPeers.end(peer);
-    }
-    return this.removed.store();
-  }
-
-  /** The brokers that were stored with a fence, and have not been removed since. */
-  get survivors(): readonly NodeId[] {
-    return this.removed.survivors;
-  }
-
-  /** Returns true, and stops taking part, if this broker learned of its removal before it started. */
-  excludeIfRemoved(): boolean {
-    const { nodeId, clusterId } = this.options.self;
-    if (this.removed.has(nodeId)) this.exclude(removedFrom(clusterId, nodeId));
-    return this.removed.has(nodeId);
-  }
-
-  private removalNotStored(error: unknown): void {
-    this.modules.logger.error('removal-not-stored', { reason: messageOf(error) });
-  }
-
-  /**
-   * Notifies a broker that it has been removed from the cluster, if that broker is still running.
-   */
-  async sendRemovalNotice(leaver: RemovedBroker): Promise<void> {
-    if (!this.removed.has(leaver.nodeId)) return;
-    const refusal = await sendRemovalNotice(
-      leaver,
-      this.options.self,
-      this.modules,
-      this.successorOf(leaver.nodeId),
-    );
-    if (refusal?.cause === 'removed') await this.resolveConflict(leaver.nodeId, refusal);
-  }
-
-  /**
-   * Two parts of a cluster have fenced each other. If only one has replaced its lost brokers, it
-   * continues, and otherwise the one with the lowest running broker. The other waits for a second
-   * notice, which gives the first time to find and report the conflict too.
-   */
-  private async resolveConflict(rival: NodeId, { isComplete }: Refusal): Promise<void> {
-    const { self } = this.options;
-    if (!this.rivals.has(rival)) {
-      this.rivals.add(rival);
-      return this.modules.logger.error('recovered-twice', { rival });
-    }
-    const own = [...this.connected().keys()];
-    const isTie = this.isComplete() === (isComplete === true);
-    const continues = isTie ? Math.min(self.nodeId, ...own) < rival : this.isComplete();
-    if (continues || this.yieldedTo !== undefined) return;
-    this.yieldedTo = rival;
-    // The rival does not know the brokers that have joined this part, so it cannot fence them.
-    const notices = own.map((nodeId) => {
-      const [directoryId, [address]] = [
-        this.directories.get(nodeId)!,
-        this.discovery.addressesOf(nodeId),
-      ];
-      return sendRemovalNotice({ nodeId, directoryId, address: address! }, self, this.modules);
-    });
-    await Promise.all(notices);
-    this.exclude(removedFrom(self.clusterId, self.nodeId));
-  }
-
   /** True if the broker, which may be this one, is known to have left the cluster permanently. */
   isRemoved(peer: NodeId): boolean {
     return this.removed.has(peer);
@@ -470,6 +388,14 @@ export class PeerConnections {
       this.forwarded.disconnected(peer);
     }
     await this.listener?.close();
+  }
+
+  private disconnect(peer: NodeId): void {
+    this.links.get(peer)?.stop();
+    this.links.delete(peer);
+    this.absent.delete(peer);
+    this.discovery.forget(peer);
+    this.unknownPeers.end(peer);
   }
 
   private connected(): ReadonlyMap<NodeId, string> {
@@ -594,7 +520,8 @@ export class PeerConnections {
     // broker too, `resolveConflict` decides which one stops; otherwise both could.
     if (from !== undefined && this.removed.has(from)) return;
     if (cause === undefined) this.theirReason = reason;
-    else if (cause !== 'outdated') this.exclude({ reason, cause, ...(successor && { successor }) });
+    else if (cause !== 'outdated')
+      this.removal.exclude({ reason, cause, ...(successor && { successor }) });
     // The peer has reported that its own data directory is outdated, so mark the peer as absent. If
     // the peer is connected, the report is stale and is ignored: that broker has since restarted
     // and passed the handshake's check for an outdated directory.
@@ -617,43 +544,6 @@ export class PeerConnections {
     });
     this.modules.excluded(refusal);
     return refusal;
-  }
-
-  private exclude(refusal: Refusal): void {
-    if (refusal.cause === 'removed') this.removed.add(this.options.self.nodeId);
-    void this.stop();
-    void this.removed
-      .store()
-      .catch((error: unknown) => this.removalNotStored(error))
-      .then(() => this.modules.excluded(refusal));
-  }
-
-  /**
-   * Rejects a handshake from a second process that has the identity of a running broker. Otherwise
-   * the two processes would keep replacing each other's connections.
-   */
-  private async checkDuplicateBroker(hello: Hello): Promise<Refusal | undefined> {
-    const { self } = this.options;
-    if (hello.nodeId === self.nodeId) {
-      const { startId } = await this.modules.starts.now();
-      if (hello.start?.startId !== startId) return duplicateBrokerRefusal(self, this.address);
-      return { reason: `broker ${self.nodeId} has connected to itself; check the addresses` };
-    }
-    const link = this.links.get(hello.nodeId);
-    const known = link?.openTo;
-    if (link === undefined || known === undefined) return undefined;
-    // A matching `startId` means that the same process is reconnecting, so it is not a duplicate.
-    //
-    // The exception is an identity check without a `startId`. It always comes from a process that
-    // is just starting, even if the connected peer has no `startId` either.
-    const isNew = hello.isIdentityCheck === true && hello.start === undefined;
-    if (!isNew && known.start?.startId === hello.start?.startId) return undefined;
-    const { connectionNumber } = link;
-    if (await link.liveness.isAlive(SILENT_MS_MAX)) {
-      return duplicateBrokerRefusal(known, this.discovery.addressesOf(hello.nodeId)[0]!);
-    }
-    if (link.connectionNumber === connectionNumber) link.hangUp('the peer has restarted');
-    return undefined;
   }
 
   private receivedFrame(from: NodeId, frame: Uint8Array): void {
@@ -705,50 +595,4 @@ export class PeerConnections {
       link.send({ kind: 'response', id, ...((isTooMuch && this.busyAnswer) || answer) });
     });
   }
-}
-
-function duplicateBrokerRefusal({ nodeId, sinceMs }: Hello, { host, port }: Address): Refusal {
-  const place = host === '0.0.0.0' || host === '::' ? `on port ${port}` : `at ${host}:${port}`;
-  const since = sinceMs === undefined ? '' : ` since ${new Date(sinceMs).toISOString()}`;
-  const reason =
-    `broker ${nodeId} is already running ${place}${since}, and only one process may run with its identity: ` +
-    'a copy of a data directory is not a new broker; stop one of the two. To add a broker, give it a new directory: npx flotilla broker join';
-  return { reason, cause: 'runs-already' };
-}
-
-interface RemovedBroker {
-  readonly nodeId: Hello['nodeId'];
-  readonly directoryId: Hello['directoryId'];
-  readonly address: Address;
-}
-
-/**
- * Tells a broker that it was removed from the cluster while it was down. Without this notice it
- * might never find out: the current brokers no longer connect to it, and it might not know any of
- * them.
- *
- * Another broker might have taken over its address, so the notice is sent only after the
- * recipient's identity is confirmed. Returns the recipient's refusal, if it rejects the sender.
- */
-async function sendRemovalNotice(
-  { nodeId, directoryId, address }: RemovedBroker,
-  self: Hello,
-  modules: Pick<IdentityCheckModules, 'clock' | 'network'>,
-  successor?: string,
-): Promise<Refusal | undefined> {
-  const answer = await askAt(address, self, modules);
-  if (answer === undefined) return undefined;
-  const { connection, opening } = answer;
-  const hello = opening?.kind === 'hello' ? opening.hello : undefined;
-  if (
-    hello?.clusterId === self.clusterId &&
-    hello.nodeId === nodeId &&
-    hello.directoryId === directoryId
-  ) {
-    connection.send([
-      encodeHello({ kind: 'refusal', ...removedFrom(self.clusterId, nodeId, successor) }),
-    ]);
-  }
-  connection.close('the connection was only for a single query');
-  return opening?.kind === 'refusal' ? opening : undefined;
 }

@@ -17,7 +17,7 @@ export const RECOVERY_MUTANTS: Mutants = {
     edits: [
       {
         file: SURVEY,
-        search: 'broker.recovery.isUnfinished ? host.peers.survivors : []',
+        search: 'broker.recovery.isUnfinished ? host.peers.removal.survivors : []',
         replace: '[]',
       },
     ],

@@ -486,10 +486,9 @@ function rackReasons(image: MetadataImage): Reason[] {
 /** Explains why brokers are unreachable, and how to bring each of them back. */
 export function absenceReasons(
   away: readonly LocatedBroker[],
-  peers: Pick<
-    MultiRaftHost['peers'],
-    'absences' | 'insecurityOf' | 'isRemoved' | 'rivals' | 'unanswered'
-  >,
+  peers: Pick<MultiRaftHost['peers'], 'absences' | 'insecurityOf' | 'isRemoved' | 'unanswered'> & {
+    readonly removal: Pick<MultiRaftHost['peers']['removal'], 'rivals'>;
+  },
   questions: Pick<HealthQueries, 'self' | 'startOf' | 'connectivity' | 'isRecovering'> & {
     /** The broker that is replacing this one at its address. */
     readonly successorOf: (nodeId: NodeId) => NodeId | undefined;
@@ -513,7 +512,7 @@ export function absenceReasons(
   for (const { nodeId, host } of away.toSorted((a, b) => Number(isGone(a)) - Number(isGone(b)))) {
     if (absences.has(nodeId)) continue;
     const successor = successorOf(nodeId);
-    const conflict = peers.rivals.has(nodeId)
+    const conflict = peers.removal.rivals.has(nodeId)
       ? ' It was recovered separately, and may have acknowledged other records at the same offsets.'
       : '';
     if (successor !== undefined) {

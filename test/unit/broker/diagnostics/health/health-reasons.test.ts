@@ -13,7 +13,7 @@ it('the health report lists each unavailable broker, with either the cause or a 
   const peers = {
     absences: new Map([[nodeId(4), 'broker 4 has an older copy']]),
     insecurityOf: (id: number) => (id === 3 ? noTls : undefined),
-    rivals: new Set<NodeId>(),
+    removal: { rivals: new Set<NodeId>() },
     isRemoved: (id: number) => id === 5,
     unanswered: new Map(),
   };
