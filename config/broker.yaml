@@ -278,8 +278,7 @@
 # retention are checked more often if their limits need it.
 # log.retention.check.interval.ms: 300000
 
-# The cleanup policy for topics without cleanup.policy. In an upgraded cluster, change it only
-# after cluster upgrade --finalize, because older brokers support only delete.
+# The cleanup policy for topics without cleanup.policy.
 # log.cleanup.policy: [delete]
 
 # A log is compacted when the uncompacted fraction of its closed segments exceeds this ratio, for
@@ -320,10 +319,6 @@
 # topic deletion and metadata updates can still run. Writes resume when twice this amount is free.
 # With 0, there is no reserve, and you have to free space manually.
 # disk.reserve.bytes: 16777216
-
-# Has no effect: a broker runs one thread, and logs a warning if this is above 1. To use more
-# cores, run several brokers on the machine with flotilla broker start --brokers N.
-# threads: 1
 
 # The maximum number of concurrent file syncs. Each sync occupies a libuv thread. flotilla broker
 # starts 32 threads unless UV_THREADPOOL_SIZE is set, and then defaults to the number of threads

@@ -72,9 +72,8 @@ async function measure(load: Load): Promise<{ readonly commits: number; readonly
     flush,
     random,
     directory: join(data, 'journal'),
-    fileBytes: 32 * 1024 * 1024,
+    fileBytes: load.hasJournal ? 32 * 1024 * 1024 : 0,
   });
-  if (load.hasJournal) journal.allow();
   const { batches, recordsPerBatch } = buildBatches(
     { recordBytes: Math.min(load.batchBytes - 100, 1024), batchBytes: load.batchBytes },
     0,

@@ -30,7 +30,7 @@ export interface ArchiveProblem {
 export type ArchiveRepair =
   | { readonly kind: 'none' }
   | { readonly kind: 'gap'; readonly from: number; readonly to: number }
-  /** `generation` is the URL of the archive that keeps the range. Older brokers drop it instead. */
+  /** `generation` is the URL of the archive that keeps the range. */
   | ({ readonly kind: 'cut'; readonly generation?: string } & DroppedRange)
   | ({ readonly kind: 'reset'; readonly logStartOffset: number } & DroppedRange)
   /** A reset of a head that is missing or corrupt. */

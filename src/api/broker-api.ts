@@ -108,10 +108,6 @@ export interface BrokerApi {
   ): Promise<TransactionResponseOf<Kind>>;
 }
 
-/**
- * The share group API. Calls fail with UNSUPPORTED_VERSION until every broker in the cluster
- * supports share groups.
- */
 export interface ShareApi {
   /**
    * Runs the request on the group's coordinator or on the partition leaders. Calls from one member
@@ -366,7 +362,6 @@ export interface ClusterHealth {
   readonly reasons: readonly string[];
   /**
    * For each reason, a command that fixes it or shows details, or an empty string if there is none.
-   * Older brokers omit this field.
    */
   readonly commands?: readonly string[];
   /** What needs attention soon, but leaves the cluster healthy. Absent if there is nothing. */

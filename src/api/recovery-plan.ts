@@ -6,8 +6,7 @@ import type { BrokerAddresses } from '../model/advertised-listeners.ts';
 export interface RecoveryRequest {
   /**
    * The brokers that the operator has confirmed as lost. Without them, the broker changes nothing.
-   * With them, it stores the decision, and a repeated request reports the progress. Up to 0.11.0,
-   * only such requests advance the recovery.
+   * With them, it stores the decision, and a repeated request reports the progress.
    */
   readonly lost?: readonly NodeId[] | undefined;
   /** With `lost`: how long the survivors wait for an archive that makes no progress. */
@@ -66,11 +65,11 @@ export interface RecoveryPlan {
   readonly isUnfinished: boolean;
   /** Set if this request has stored the decision. The brokers finish the recovery by themselves. */
   readonly isStored?: true;
-  /** The lost brokers that are fenced already. Absent if there are none, or before 0.11.0. */
+  /** The lost brokers that are fenced already. Absent if there are none. */
   readonly fenced?: readonly NodeId[];
-  /** The survivors that have an archive. Those of 0.12.0 and older are missing. */
+  /** The survivors that have an archive. */
   readonly archives?: readonly (ImportStatus & { readonly broker: NodeId })[];
-  // Only a plan has the following fields, and older brokers send none of them.
+  // Only a plan has the following fields.
   /** The client addresses of the lost brokers that are not fenced yet. */
   readonly contacts?: readonly (BrokerAddresses & { readonly nodeId: NodeId })[];
   /** How long ago the responding broker last heard from one of those, or last ran. */

@@ -1,7 +1,7 @@
 /** The broker's background tasks. Each task is explained in its own file. */
 import type { MultiRaftHost } from '../host/multi-raft-host.ts';
 import type { MetadataImage } from '../metadata/metadata-image.ts';
-import { formatOfLevel, JOURNAL_LEVEL } from '../metadata/metadata-feature-level.ts';
+import { formatOfLevel } from '../metadata/metadata-feature-level.ts';
 import type { NodeId } from '../model/ids.ts';
 import { partitionKey, type PartitionId } from '../model/topic-partition.ts';
 import {
@@ -23,8 +23,6 @@ import { copyRateOf } from '../cluster/reassignments/replication-throttle-rate.t
 import { AutomaticReassignments } from '../cluster/reassignments/automatic-reassignments.ts';
 import { ConnectivityTracker } from '../cluster/leaders/connectivity-tracker.ts';
 import type { ClusterContext } from '../cluster/context.ts';
-import { FENCE_FORMAT } from '../storage/directory-format.ts';
-import { fencedBrokers } from '../metadata/fenced-brokers.ts';
 
 export interface BackgroundTasksModules extends ClusterContext {
   readonly image: () => MetadataImage;
@@ -115,11 +113,7 @@ export class BackgroundTasks {
 
   metadataChanged(): void {
     const { image, host } = this.modules;
-    const { level } = image();
-    const fenceFormat = fencedBrokers(image()).length > 0 ? FENCE_FORMAT : 1;
-    const format = Math.max(formatOfLevel(level), fenceFormat);
-    if (format > 1) host.raiseFormat(format);
-    else if (level >= JOURNAL_LEVEL) host.useJournal();
+    host.raiseFormat(formatOfLevel(image().level));
     this.automatic.metadataChanged();
     this.closures.metadataChanged();
     this.moves.update();

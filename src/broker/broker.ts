@@ -5,7 +5,6 @@
  */
 import { ADVISED_COMMAND } from '../model/parsed-messages.ts';
 import { messageOf } from '../base/error-message.ts';
-import { CONDITIONAL_APPEND_LEVEL, requireLevel } from '../metadata/metadata-feature-level.ts';
 import { BrokerError } from '../model/errors.ts';
 import { offset, term, type NodeId, type Offset, type Uuid } from '../model/ids.ts';
 import {
@@ -35,7 +34,6 @@ import { RestoreActivity } from './restore-activity.ts';
 import { clusterHealthOf, type BrokerState } from './diagnostics/health/compute-cluster-health.ts';
 import type { GroupRouter } from '../features/groups/group-router.ts';
 import type { LeaderBalancer } from '../cluster/reassignments/leader-balancer.ts';
-import { LeaderProxies } from '../cluster/leaders/leader-proxies.ts';
 import type {
   DeleteRecordsRequest,
   LocalBroker,
@@ -109,7 +107,6 @@ export interface BrokerModules extends ClusterContext {
   readonly traffic: RecentTraffic;
   readonly program: ProgramView | undefined;
   readonly readiness: () => readonly string[];
-  readonly hasModernGroups: () => boolean;
 }
 
 const DESCRIBE_MS_MAX = 1000;
@@ -122,7 +119,6 @@ export class Broker implements LocalBroker {
   readonly context: OperationContext;
   private readonly options: BrokerOptions;
   private readonly modules: BrokerModules;
-  private readonly proxies: LeaderProxies;
   private readonly placements: PartitionPlacements;
   private readonly descriptions: TopicDescriptions;
   private readonly partialBatches: PartialBatches;
@@ -143,10 +139,6 @@ export class Broker implements LocalBroker {
     modules.host.onPeerChange(() =>
       modules.partitions.waiting.peersChanged((broker) => peers.isConnected(broker)),
     );
-    this.proxies = new LeaderProxies({
-      onOpened: (listener) => peers.onOpened(listener),
-      ask: (peer) => this.remote(peer, DESCRIBE_MS_MAX).isLeaderProxy(),
-    });
     this.own = new LocalReplicas(options, {
       ...modules,
       places: this.placements,
@@ -249,12 +241,7 @@ export class Broker implements LocalBroker {
 
   private route(request: api.ProduceRequest): Promise<api.ProduceReceipt> {
     rejectWriteToInternalTopic(request.topic);
-    const { clock, lookup, metadata } = this.modules;
-    // Check that the cluster supports conditional appends before forwarding the request, because a
-    // leader on an older release would ignore the condition.
-    if (request.ifEndOffset !== undefined) {
-      requireLevel(metadata.image, CONDITIONAL_APPEND_LEVEL, 'Conditional appends work');
-    }
+    const { clock, lookup } = this.modules;
     const { id } = this.placements.locate(request);
     const receivedMs = request.trace === true ? clock.monotonic() : undefined;
     const sendTo = (leader: NodeId): Promise<api.ProduceReceipt> =>
@@ -486,16 +473,9 @@ export class Broker implements LocalBroker {
   private async stateOf(nodeId: NodeId): Promise<BrokerState | undefined> {
     const { machineClock } = this.modules;
     const askedMs = machineClock.now();
-    const load = await askBroker(this.context, nodeId, ownLoad, {}).catch((error: unknown) =>
-      error instanceof BrokerError && error.errorName === 'UNSUPPORTED_VERSION'
-        ? ('too-old' as const)
-        : undefined,
-    );
+    const load = await askBroker(this.context, nodeId, ownLoad, {}).catch(() => undefined);
     if (load === undefined) return undefined;
-    // It has responded, and a rolling upgrade waits until the cluster is healthy.
-    if (load === 'too-old') return {};
     const { obstacle, uncompacted, archive, timeMs, pendingGrowths, setAside, overdue } = load;
-    if (timeMs === undefined) return { obstacle, uncompacted };
     const ahead = clockAheadMs(timeMs, { askedMs, answeredMs: machineClock.now() });
     return {
       obstacle,
@@ -562,14 +542,6 @@ export class Broker implements LocalBroker {
     );
   }
 
-  hasTransactions(): boolean {
-    return this.modules.transactions.isEnabled;
-  }
-
-  hasModernGroups(): boolean {
-    return this.modules.hasModernGroups();
-  }
-
   private async describeCoordinator(nodeId: NodeId): Promise<api.BrokerDescription> {
     const { brokers } = await this.describeCluster();
     const coordinator = brokers.find((broker) => broker.nodeId === nodeId);
@@ -583,10 +555,6 @@ export class Broker implements LocalBroker {
 
   metadataStatus(): MetadataStatus {
     return this.modules.gate.status;
-  }
-
-  isLeaderProxy(nodeId: NodeId): boolean | undefined {
-    return nodeId === this.options.self || this.proxies.has(nodeId);
   }
 
   lostMsAgo(nodeId: NodeId): number | undefined {

@@ -27,7 +27,6 @@ const COMMAND_GROUPS: Readonly<Record<string, Readonly<Record<string, () => Prom
       leaders: async () => (await import('./commands/leaders.ts')).registerLeaders,
       txn: async () => (await import('./commands/txn.ts')).registerTxn,
       scheduled: async () => (await import('./commands/scheduled.ts')).registerScheduled,
-      parked: async () => (await import('./commands/parked.ts')).registerParked,
     },
     'Cluster commands': {
       cluster: async () => (await import('./commands/cluster.ts')).registerCluster,

@@ -6,7 +6,7 @@ import { showTime } from './history/output-formatting.ts';
 import type { Column } from './output/table.ts';
 
 /**
- * The compaction progress of one partition. If its leader is unreachable or runs an older version,
+ * The compaction progress of one partition. If its leader is unreachable,
  * every field except `partition` is undefined.
  */
 interface CompactionRow extends Partial<CompactionView> {

@@ -52,10 +52,8 @@ export async function requireLost(
 }
 
 /** The unreachable brokers that a recovery would fence now. */
-export function unfencedOf({ lost, fenced, contacts }: RecoveryPlan): NodeId[] {
-  if (fenced !== undefined) return lost.filter((id) => !fenced.includes(id));
-  // Before 0.11.0, only the contacts leave out the fenced brokers.
-  return contacts?.map(({ nodeId }) => nodeId) ?? [...lost];
+export function unfencedOf({ lost, fenced = [] }: RecoveryPlan): NodeId[] {
+  return lost.filter((id) => !fenced.includes(id));
 }
 
 /** Says why the recovery must not go ahead with these brokers in `--lost`, or without that option. */

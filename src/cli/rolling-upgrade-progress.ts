@@ -7,7 +7,6 @@ import { listBrokers, listLoads } from '../broker/admin-operation-registry.ts';
 import { failuresIn, successesIn } from '../cluster/query-result.ts';
 import { showForming } from '../metadata/forming.ts';
 import { CliError } from './cli-error.ts';
-import { isBrokerError } from './connect/cluster-client.ts';
 
 export interface UpgradeState {
   readonly sentence: string;
@@ -52,7 +51,6 @@ export async function readVersionState(
 ): Promise<UpgradeState | undefined> {
   const versions = new Map<number, string | undefined>();
   let unasked: number[] = [];
-  try {
     for (let query = 0; query < QUERIES_MAX; query += 1) {
       const loads = await broker.ask(listLoads, {});
       for (const { nodeId, own } of successesIn(loads)) versions.set(nodeId, own.version);
@@ -61,15 +59,6 @@ export async function readVersionState(
         .filter((id) => !versions.has(id));
       if (unasked.length === 0) break;
     }
-  } catch (error) {
-    // The earliest releases do not know this request.
-    if (!isBrokerError(error) || error.retriable) throw error;
-    return {
-      sentence: `The brokers' versions are unknown: ${error.message}`,
-      older: [],
-      canFinish: false,
-    };
-  }
   const state = versionStateOf(
     [...versions].flatMap(([nodeId, version]) => (version ? { nodeId, version } : [])),
   );

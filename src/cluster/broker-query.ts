@@ -31,11 +31,6 @@ export interface BrokerQuery<Requested, Own, Context = never> {
   readonly isWatched?: boolean;
   /** Overrides the default timeout, for a query that takes a long time to answer. */
   readonly waitMsMax?: number;
-  /**
-   * Text for the error that is reported if a broker is too old to support this query. For example,
-   * `keeps no history` gives the message "It runs an older version, which keeps no history".
-   */
-  readonly olderVersion?: string;
 }
 
 /** Sends a query to broker `to`, or handles it locally if `to` is this broker. */

@@ -2,9 +2,8 @@
  * A default deletes something only if this broker and a majority of the machines would each delete
  * it. This is the counterpart of cluster-time.ts for settings.
  *
- * Brokers register their defaults in the metadata, so one that is down keeps its vote. An older
- * version neither registers them nor, as the controller, stores those of others. So while any
- * registration lacks them, the peers are asked for their settings whenever they connect.
+ * Brokers register their defaults in the metadata, so one that is down keeps its vote. A stored
+ * registration of an older release has none, and never votes to delete.
  */
 import { showSetting } from '../config/broker-config.ts';
 import { camelCase, type BrokerConfig } from '../config/resolved-config.ts';
@@ -15,9 +14,7 @@ import { votingGroups } from '../metadata/rack-aware-placement.ts';
 import type { NodeId } from '../model/ids.ts';
 import type { Logger } from '../platform/logger.ts';
 import type { Meter } from '../platform/metrics.ts';
-import { BrokerError } from '../model/errors.ts';
 import { DELETE_ENABLE } from '../model/protection.ts';
-import { textIn, type BrokerQuery } from './broker-query.ts';
 
 const DELETING: readonly SettingName[] = [
   'log.cleanup.policy',
@@ -39,7 +36,7 @@ const COMPARED: readonly SettingName[] = [
   DELETE_ENABLE,
 ];
 
-/** The vote of a peer that may disagree, and has not responded. */
+/** The vote of a peer that has not registered its defaults. */
 const KEEP_ALL = {
   logCleanupPolicy: [],
   logRetentionMs: -1,
@@ -63,24 +60,6 @@ export function votedDefaultsOf(config: BrokerConfig): Defaults {
   );
 }
 
-type Settings = readonly { readonly name: string; readonly value: string }[];
-
-/** Up to 0.11.0, the response has all settings. */
-export const defaultsQuery: BrokerQuery<object, Settings, { describeSettings: () => Settings }> = {
-  asked: {
-    toWire: () => ({ settings: {}, isForVote: true }),
-    fromWire: ({ settings, isForVote }) => (settings != null && isForVote ? {} : undefined),
-  },
-  own: textIn('settings', Array.isArray),
-  answer: async ({ describeSettings }) => comparedIn(describeSettings()),
-};
-
-function comparedIn(settings: Settings): Settings {
-  return settings
-    .filter(({ name }) => COMPARED.includes(name as SettingName))
-    .map(({ name, value }) => ({ name, value }));
-}
-
 export interface ClusterDefaultsModules {
   readonly self: NodeId;
   readonly logger: Logger;
@@ -90,8 +69,6 @@ export interface ClusterDefaultsModules {
     BrokerRegistration,
     'nodeId' | 'host' | 'rack' | 'defaults'
   >[];
-  readonly isConnected: (peer: NodeId) => boolean;
-  readonly settingsOf: (peer: NodeId) => Promise<Settings>;
   /** Called when `agreed` may return other values. */
   readonly changed: () => void;
 }
@@ -108,10 +85,6 @@ export class ClusterDefaults {
   private source = '';
   /** By setting, the peers' differing values as they were logged. */
   private differences = new Map<SettingName, string>();
-  private readonly responses = new Map<NodeId, Defaults>();
-  /** The peers for which a query has failed. */
-  private readonly silent = new Set<NodeId>();
-  private readonly queries = new Map<NodeId, Promise<void>>();
 
   constructor(own: BrokerConfig, modules: ClusterDefaultsModules) {
     this.config = own;
@@ -132,8 +105,7 @@ export class ClusterDefaults {
   /**
    * `limitOf` returns the age, size or count beyond which a broker with that config deletes, or -1
    * for never. The result is the lowest limit at which this broker and a majority do. A machine
-   * votes with the highest limit of its brokers. If fewer than a majority are known, which only
-   * older versions cause, all known brokers must agree.
+   * votes with the highest limit of its brokers.
    */
   agreed(limitOf: (config: BrokerConfig) => number): number {
     const limitBy = (config: BrokerConfig): number => {
@@ -151,29 +123,6 @@ export class ClusterDefaults {
     return limit === Infinity ? -1 : limit;
   }
 
-  /** Resolves once the connected peers that had to be asked have responded or timed out. */
-  async ready(): Promise<void> {
-    this.update();
-    await Promise.all(this.queries.values());
-  }
-
-  /** The peer may have restarted with other settings. */
-  peerOpened(peer: NodeId): void {
-    this.queries.delete(peer);
-    if (this.peers.some(({ defaults }) => defaults === undefined)) this.update();
-  }
-
-  update(): void {
-    const { peers } = this;
-    if (peers.some(({ defaults }) => defaults === undefined)) {
-      for (const { nodeId } of peers) this.ask(nodeId);
-    } else {
-      this.responses.clear();
-      this.queries.clear();
-    }
-    this.count();
-  }
-
   private get peers() {
     return this.modules.brokers().filter(({ nodeId }) => nodeId !== this.modules.self);
   }
@@ -182,19 +131,16 @@ export class ClusterDefaults {
     return (this.machines.length >> 1) + 1;
   }
 
-  private count(): void {
+  update(): void {
     const { peers, modules } = this;
-    const known = peers.flatMap(({ nodeId, defaults: registered }) => {
-      const defaults = this.responses.get(nodeId) ?? registered;
-      return defaults === undefined ? [] : [{ nodeId, defaults }];
-    });
+    const known = peers.flatMap(({ nodeId, defaults }) => (defaults ? [{ nodeId, defaults }] : []));
     this.machines = votingGroups(modules.brokers(), modules.self);
     const knownIds = new Set([modules.self, ...known.map(({ nodeId }) => nodeId)]);
     const unknown = this.machines.filter((ids) => !ids.some((id) => knownIds.has(id)));
     const awaited =
       this.machines.length - unknown.length >= this.majority
         ? undefined
-        : unknown.flat().find((id) => this.silent.has(id));
+        : unknown[0]?.[0];
     const source = JSON.stringify([this.machines, known, awaited]);
     if (source === this.source) return;
     this.source = source;
@@ -219,25 +165,6 @@ export class ClusterDefaults {
       groupShareDeliveryCountLimit: this.agreed((one) => one.groupShareDeliveryCountLimit),
     };
     this.modules.changed();
-  }
-
-  private ask(peer: NodeId): void {
-    if (this.queries.has(peer) || !this.modules.isConnected(peer)) return;
-    const query = this.modules.settingsOf(peer).then(
-      (settings) => {
-        const compared = comparedIn(settings);
-        this.responses.set(peer, Object.fromEntries(compared.map((one) => [one.name, one.value])));
-        return this.count();
-      },
-      (error: unknown) => {
-        if (error instanceof BrokerError && error.errorName === 'UNSUPPORTED_VERSION') return;
-        this.silent.add(peer);
-        this.count();
-        // The next update asks again.
-        this.queries.delete(peer);
-      },
-    );
-    this.queries.set(peer, query);
   }
 
   private findDifferences(): void {

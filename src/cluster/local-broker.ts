@@ -58,11 +58,6 @@ export interface LocalBroker extends BrokerApi, ShareApi {
   connectivity(): Connectivity;
   metadataStatus(): MetadataStatus;
   /**
-   * Whether the broker `nodeId` accepts Kafka requests for any partition and forwards them to the
-   * real leader. Undefined if the answer is not known yet.
-   */
-  isLeaderProxy(nodeId: NodeId): boolean | undefined;
-  /**
    * The time since the connection to the broker `nodeId` last closed. Undefined if that connection
    * has never closed.
    */
@@ -72,13 +67,6 @@ export interface LocalBroker extends BrokerApi, ShareApi {
    * topic first if it does not exist yet.
    */
   findTransactionCoordinator(transactionalId: string): Promise<BrokerDescription>;
-  /** True if the whole cluster supports transactions, according to this broker's metadata. */
-  hasTransactions(): boolean;
-  /**
-   * True if the whole cluster supports the new consumer protocol and share groups, according to
-   * this broker's metadata.
-   */
-  hasModernGroups(): boolean;
 }
 
 export interface OwnReplicas extends ShareApi {

@@ -202,15 +202,6 @@ export class RemoteBroker implements Omit<ForwardedOperations, 'connectionClosed
     );
   }
 
-  /**
-   * Asks whether the other broker can act as a leader proxy, and rejects with UNSUPPORTED_VERSION
-   * if it cannot. A leader proxy presents itself to kafkajs as the leader of every partition, and
-   * forwards the requests to the real leaders.
-   */
-  async isLeaderProxy(): Promise<void> {
-    await this.ask({ leaderProxy: {} });
-  }
-
   private async ask(
     request: WireRequest,
     payloads: readonly Uint8Array[] = [],
@@ -365,12 +356,13 @@ async function execute(
       entries.map((entry) => entryBytes(entry)),
     );
   }
+  // Without this response, 0.13.0 turns off the kafkajs workaround.
   if (request.leaderProxy) return encode({ leaderProxy: {} });
   const reply = await operations.question(request);
   if (reply !== undefined) return encode(reply);
   throw new BrokerError(
     'UNSUPPORTED_VERSION',
-    'Another broker forwarded a request that this version does not support.',
+    'The broker runs an older version, which does not support this request.',
   );
 }
 

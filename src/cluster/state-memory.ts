@@ -222,7 +222,7 @@ export class StateMemory implements StateLimit {
         now.totalBytes < this.bytesMax === last.totalBytes < this.bytesMax;
       if (isCurrent) continue;
       this.sent.set(peer, now);
-      // Older brokers reject the report, and a lost one is repeated after `REPORT_MS`.
+      // A lost report is repeated after `REPORT_MS`.
       askBroker(peer, stateReport, { ...usage, broker: self, evictUntilMs }).catch(() => undefined);
     }
   }

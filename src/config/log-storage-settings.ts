@@ -45,7 +45,7 @@ export const LOG_SETTINGS = {
   'log.cleanup.policy': {
     schema: z.array(z.enum(['delete', 'compact'])).describe('a list of delete and compact'),
     default: ['delete'],
-    doc: 'The cleanup policy for topics without `cleanup.policy`. In an upgraded cluster, change it only after `cluster upgrade --finalize`, because older brokers support only `delete`.',
+    doc: 'The cleanup policy for topics without `cleanup.policy`.',
   },
   'log.cleaner.min.cleanable.ratio': {
     schema: z.number().min(0).max(1),
@@ -104,11 +104,6 @@ export const LOG_SETTINGS = {
     default: 16 * MIB,
     unit: 'bytes',
     doc: 'The size of a reserve file that the broker releases when its disk is full, so that retention, topic deletion and metadata updates can still run. Writes resume when twice this amount is free. With 0, there is no reserve, and you have to free space manually.',
-  },
-  threads: {
-    schema: z.int().min(1).max(64),
-    default: 1,
-    doc: 'Has no effect: a broker runs one thread, and logs a warning if this is above 1. To use more cores, run several brokers on the machine with `flotilla broker start --brokers N`.',
   },
   'flush.concurrency': {
     schema: z.int().min(1).max(128),

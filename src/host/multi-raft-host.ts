@@ -47,7 +47,6 @@ import { ReplicaReopener } from './replica-reopener.ts';
 import { Ticker } from './ticker.ts';
 import type { StartHistoryUpdater } from './files/start-history-updater.ts';
 import type { RemoteLog } from '../partition/remote-log.ts';
-import { BrokerError } from '../model/errors.ts';
 
 export type { HostLimits, HostOptions, PartitionSpec } from './multi-raft-options.ts';
 
@@ -191,7 +190,7 @@ export class MultiRaftHost {
     this.excluded = promise;
     this.peers = new PeerConnections(
       {
-        self: { ...options.self, clusterId, formatId, sinceMs, takesPieces: true },
+        self: { ...options.self, clusterId, formatId, sinceMs },
         bufferedBytesMax: peerBufferedBytesMax,
         frameBytesMax: peerFrameBytesMax,
         ...(peerWholeBytesMax === undefined ? {} : { wholeBytesMax: peerWholeBytesMax }),
@@ -250,36 +249,14 @@ export class MultiRaftHost {
     this.peerListeners.add(listener);
   }
 
-  /**
-   * Enables the journal, a write-ahead log that all partitions share. From now on, one sync can
-   * cover the small writes of many partitions.
-   */
-  useJournal(): void {
-    this.files.useJournal();
-  }
-
-  /**
-   * Upgrades the data directory to this format if it is older, and enables the features that depend
-   * on it.
-   */
+  /** Upgrades the data directory to this format if it is older. */
   raiseFormat(version: number): void {
     this.files.raiseFormat(version);
   }
 
-  /** Durably rejects these brokers, also if an older release is started on this directory. */
+  /** Durably rejects these brokers. */
   async fence(lost: readonly NodeId[], survivors: readonly NodeId[]): Promise<void> {
-    if (!(await this.files.lockFence())) {
-      throw new BrokerError('KAFKA_STORAGE_ERROR', 'The fence cannot be stored; check the disk.');
-    }
     await this.peers.removal.fence(lost, survivors);
-  }
-
-  /**
-   * True if the data directory's format allows the offset gaps that compaction leaves in a log.
-   * Versions that cannot read such gaps refuse to open this format.
-   */
-  get hasGaps(): boolean {
-    return this.files.hasGaps;
   }
 
   get slabs(): SlabUsage {
@@ -616,7 +593,7 @@ export class MultiRaftHost {
 
   /**
    * Without this, the other brokers would name this one until the partition has a new leader, which
-   * may be never. The row has the term that ended, so older brokers ignore it.
+   * may be never. The row has the term that ended.
    */
   private announceStepDown({ key, raft }: Replica): void {
     const { nodeId: self } = this.options.self;

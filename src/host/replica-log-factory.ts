@@ -33,8 +33,7 @@ export interface JournalLocation {
   readonly directory: string;
   /**
    * True if the journal keeps the file `journal-files` up to date, which lets a restart detect
-   * missing journal files (bounds-file.ts). False as long as an older Flotilla
-   * version could still open this data directory, because that version would not update the file.
+   * missing journal files (bounds-file.ts). False in a directory of format 1.
    */
   readonly hasBounds: boolean;
 }
@@ -52,11 +51,6 @@ export interface LogLocation {
   readonly isMetadataPartition: boolean;
   /** True if this replica replaces an earlier one on this broker. */
   readonly isSuccessor: boolean;
-  /**
-   * True if older Flotilla versions can no longer start on this data directory. The log may then
-   * write data that those versions would misread.
-   */
-  readonly isClosedToOlder: boolean;
 }
 
 export interface OpenedLog {
@@ -207,7 +201,7 @@ export class ReplicaLogFactory {
 
   private async openLog(
     spec: PartitionSpec,
-    { directory, generation, isMetadataPartition, isClosedToOlder }: LogLocation,
+    { directory, generation, isMetadataPartition }: LogLocation,
     logger: Logger,
   ): Promise<SegmentedLog> {
     const { clock, disk, reserve } = this.modules;
@@ -230,7 +224,6 @@ export class ReplicaLogFactory {
       cacheBudget: this.cacheBudget,
       pool: this.pool,
       indexCache: this.indexCache,
-      isClosedToOlder,
       logger,
       tailCacheBytes: this.options.limits.tailCacheBytes,
       hasStateMachine: spec.stateMachine !== undefined,

@@ -6,7 +6,7 @@ import { DONE, OUTDATED, type MetadataRequestOf } from './controller-requests.ts
 import { isManagedByStreams, rejectChangeOfStreams } from './durable-stream-topics.ts';
 import { checkTopicConfigs, topicConfigOf } from './topic-configs.ts';
 import { checkTiering } from './tiered-storage-config.ts';
-import { changeRefusal, checkProtectionLevel } from './topic-protection.ts';
+import { changeRefusal } from './topic-protection.ts';
 
 /**
  * Applies all of the config changes, or none if any is rejected. A change that sets a config to its
@@ -23,9 +23,8 @@ export function alterTopicConfig(
     return { response: OUTDATED, records: [] };
   }
   const wanted = checkTopicConfigs(new Map(Object.entries(request.changes)), config);
-  checkCleanup({ image, before: topic.configs }, wanted, config);
+  checkCleanup(topic.configs, wanted, config);
   checkTiering({ image, before: topic.configs }, wanted, config);
-  checkProtectionLevel(image, wanted);
   const changes = new Map(
     [...wanted].filter(([name, value]) => (topic.configs.get(name) ?? null) !== value),
   );

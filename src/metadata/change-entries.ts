@@ -7,7 +7,6 @@ import { BrokerError } from '../model/errors.ts';
 import type { MetadataContext, MetadataDecision } from './controller-handler-types.ts';
 import { isUnchanged, memoryOfEntry } from './entries.ts';
 import type { MetadataImage } from './metadata-image.ts';
-import { requireLevel } from './metadata-feature-level.ts';
 import { DONE, OUTDATED, type MetadataRequestOf } from './controller-requests.ts';
 
 /**
@@ -30,7 +29,6 @@ export function changeEntries(
   { set, removed, before = [] }: MetadataRequestOf<'change-entries'>,
   { stateLimit }: MetadataContext,
 ): MetadataDecision {
-  requireLevel(image, 1, 'Permissions, users and quotas can be changed');
   const entries = (kind: string) => image.entries(kind);
   if (!before.every((one) => isUnchanged(entries, one))) return { response: OUTDATED, records: [] };
   const added = set.filter(({ kind, key }) => !image.entries(kind).has(key));

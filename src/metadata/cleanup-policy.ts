@@ -5,8 +5,7 @@
 import type { BrokerConfig } from '../config/resolved-config.ts';
 import { showValue } from '../config/setting-definition.ts';
 import { BrokerError } from '../model/errors.ts';
-import { changedConfigs, type MetadataImage } from './metadata-image.ts';
-import { COMPACTION_LEVEL, requireLevel } from './metadata-feature-level.ts';
+import { changedConfigs } from './metadata-image.ts';
 import { isSet, topicConfigOf, type TopicConfig } from './topic-configs.ts';
 
 type Cleanup = Pick<TopicConfig, 'cleanupPolicy'>;
@@ -49,10 +48,7 @@ export function mayDropRecords(
  * value restores the default.
  */
 export function checkCleanup(
-  {
-    image,
-    before,
-  }: { readonly image: MetadataImage; readonly before: ReadonlyMap<string, string> },
+  before: ReadonlyMap<string, string>,
   changes: ReadonlyMap<string, string | null>,
   brokerConfig: BrokerConfig,
 ): void {
@@ -62,15 +58,6 @@ export function checkCleanup(
     else after.set(name, value);
   }
   const config = topicConfigOf(after, brokerConfig);
-  const setsPolicy = typeof changes.get('cleanup.policy') === 'string';
-  // An older broker supports only the `delete` policy. It would replace any other policy with its
-  // default and delete records by age, so the whole cluster must be upgraded first.
-  if (setsPolicy && (isCompacted(config) || !isDeletedByRetention(config))) {
-    // Fail with INVALID_CONFIG instead of UNSUPPORTED_VERSION. Kafka Connect would continue after
-    // UNSUPPORTED_VERSION and let its topics be created without a cleanup policy.
-    const what = 'A topic can have a cleanup.policy other than delete';
-    requireLevel(image, COMPACTION_LEVEL, what, 'INVALID_CONFIG');
-  }
   const { minCompactionLagMs: least, maxCompactionLagMs: most } = config;
   const isAboutLags = changes.has('min.compaction.lag.ms') || changes.has('max.compaction.lag.ms');
   // Check the two compaction lags only if one of them changes. Earlier versions stored them without

@@ -22,7 +22,6 @@ import type { MetadataRequestOf } from './controller-requests.ts';
 import { STREAMS_CONFIG } from './durable-stream-topics.ts';
 import { checkTopicConfigs, topicConfigOf } from './topic-configs.ts';
 import { checkTiering } from './tiered-storage-config.ts';
-import { checkProtectionLevel } from './topic-protection.ts';
 import { growthRecords } from './pending-replicas.ts';
 
 export function createTopic(
@@ -38,9 +37,8 @@ export function createTopic(
   const partitions = replicasOf(image, request, context);
   const replicationFactor = partitions[0]!.length;
   const configs = configsOf(request, context);
-  checkCleanup({ image, before: new Map() }, configs, context.config);
+  checkCleanup(new Map(), configs, context.config);
   checkTiering({ image, before: new Map() }, configs, context.config);
-  checkProtectionLevel(image, configs);
   checkBrokerCapacity(image, partitions, context);
   if (request.isInternal !== true) checkBrokerMemory(image, partitions, context);
   const { topicId, name } = request;

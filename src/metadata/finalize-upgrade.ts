@@ -4,10 +4,10 @@ import { SCHEDULE_TOPIC } from '../model/topic-partition.ts';
 import type { MetadataContext, MetadataDecision } from './controller-handler-types.ts';
 import { isClientsScheduleTopic } from './topic-lookup.ts';
 import type { MetadataImage } from './metadata-image.ts';
-import { METADATA_LEVEL } from './metadata-feature-level.ts';
+import { BASE_LEVEL, METADATA_LEVEL } from './metadata-feature-level.ts';
 import { DONE, type MetadataRequestOf } from './controller-requests.ts';
 import { unfencedBrokers } from './fenced-brokers.ts';
-import { requireFormed } from './forming.ts';
+import { formingOf, requireFormed } from './forming.ts';
 
 /**
  * Handles a request to finalize an upgrade, which raises the cluster's metadata level (feature
@@ -21,6 +21,7 @@ export function finalizeUpgrade(
   context: MetadataContext,
 ): MetadataDecision {
   if (request.isAutomatic) return levelOfNewCluster(image, request, context);
+  if (request.level !== undefined) return baseLevelOf(image);
   if (image.level >= METADATA_LEVEL) return NOTHING;
   const behind = brokersBehind(image, context, METADATA_LEVEL);
   if (behind.length > 0) {
@@ -31,6 +32,19 @@ export function finalizeUpgrade(
       `${brokers} ${behind.join(', ')} did not yet register with this version; upgrade and start them, then try again.`,
     );
   }
+  return upgradedTo(image, METADATA_LEVEL);
+}
+
+/**
+ * Raises a cluster that an older release created. This does not wait for absent brokers, because
+ * the running ones already use every feature of that level. One that returns unupgraded is refused.
+ */
+function baseLevelOf(image: MetadataImage): MetadataDecision {
+  if (image.level >= BASE_LEVEL || formingOf(image) !== undefined) return NOTHING;
+  return upgradedTo(image, BASE_LEVEL);
+}
+
+function upgradedTo(image: MetadataImage, level: number): MetadataDecision {
   // Reject the upgrade if a client has created a topic with the name reserved for scheduled
   // records. That topic would become the internal one, and the brokers would deliver its records
   // without any permission check.
@@ -40,7 +54,7 @@ export function finalizeUpgrade(
       `This version reserves the topic name ${SCHEDULE_TOPIC}; delete that topic, then try again.`,
     );
   }
-  return raisedTo(METADATA_LEVEL);
+  return raisedTo(level);
 }
 
 const NOTHING: MetadataDecision = { response: DONE, records: [] };

@@ -24,7 +24,7 @@ export interface FormingImage {
   broker(id: NodeId): object | undefined;
 }
 
-/** Undefined if the cluster has formed, or if only an operator can raise its level. */
+/** Undefined if the cluster has formed, or if a release without levels created it. */
 export function formingOf(image: FormingImage): Forming | undefined {
   const { level, founding } = image;
   if (level > 0 || founding === undefined || founding.level === 0) return undefined;

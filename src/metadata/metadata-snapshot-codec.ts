@@ -25,11 +25,9 @@ const { MetadataSnapshot } = flotilla.metadata.v1;
  * Version 2 added the next producer id. A broker that ignored it would hand out the same ids again.
  *
  * Version 3 added the metadata level (like Kafka's `metadata.version`), broker states and
- * reassignments. A cluster that is still at level 0 uses none of these, so it keeps writing version
- * 2 for its older brokers.
+ * reassignments.
  */
 const SNAPSHOT_VERSION = 3;
-const VERSION_OF_LEVEL_0 = 2;
 
 interface SnapshotContent {
   readonly brokers: readonly BrokerRegistration[];
@@ -47,7 +45,7 @@ export function encodeSnapshot(content: SnapshotContent): Uint8Array {
   const { brokers, topics, nextProducerId, formerTopics, level, brokerStates, generation } =
     content;
   return MetadataSnapshot.encode({
-    version: level === 0 ? VERSION_OF_LEVEL_0 : SNAPSHOT_VERSION,
+    version: SNAPSHOT_VERSION,
     brokers: brokers.map(brokerToWire),
     topics: topics.map(topicToWire),
     nextProducerId,

@@ -5,7 +5,7 @@ import type { MetadataContext, MetadataDecision } from './controller-handler-typ
 import type { Topic } from './entities.ts';
 import { unrecoveredBrokers } from './fenced-brokers.ts';
 import type { MetadataImage } from './metadata-image.ts';
-import { requireLevel } from './metadata-feature-level.ts';
+import { requireFormed } from './forming.ts';
 import type { WantedMove } from './membership-requests.ts';
 import { ratePart, targetOf, without } from './apply-reassignment-records.ts';
 import type { TopicTargets } from './reassignment-codec.ts';
@@ -26,7 +26,7 @@ export function movePartitions(
   { moves, reason, rate, validateOnly }: MetadataRequestOf<'move-partitions'>,
   context: MetadataContext,
 ): MetadataDecision {
-  requireLevel(image, 1, 'Replicas can be moved');
+  requireFormed(image, 'Replicas can be moved');
   if (moves.length > MOVES_MAX) {
     throw new BrokerError(
       'POLICY_VIOLATION',

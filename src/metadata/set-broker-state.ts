@@ -4,7 +4,7 @@ import { showTopicPartition } from '../model/topic-partition.ts';
 import type { MetadataDecision } from './controller-handler-types.ts';
 import { isFenced } from './fenced-brokers.ts';
 import type { MetadataImage } from './metadata-image.ts';
-import { requireLevel } from './metadata-feature-level.ts';
+import { requireFormed } from './forming.ts';
 import { DONE, type MetadataRequestOf } from './controller-requests.ts';
 
 const SHOWN_PARTITIONS_MAX = 3;
@@ -13,7 +13,7 @@ export function setBrokerState(
   image: MetadataImage,
   { nodeId, state }: MetadataRequestOf<'set-broker-state'>,
 ): MetadataDecision {
-  requireLevel(image, 1, 'Brokers can be drained and removed');
+  requireFormed(image, 'Brokers can be drained and removed');
   if (image.broker(nodeId) === undefined) {
     throw new BrokerError('BROKER_ID_NOT_REGISTERED', `There is no broker ${nodeId}.`);
   }

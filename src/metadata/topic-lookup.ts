@@ -35,7 +35,7 @@ export function existingTopic(image: MetadataImage, name: string): Topic {
  * True if a client created its own topic with the name SCHEDULE_TOPIC, which older versions did not
  * reserve.
  *
- * The brokers create the internal topic of that name only after the cluster upgrade is finalized.
+ * The brokers create the internal topic of that name only from SCHEDULING_LEVEL on.
  * If the topic exists before then, a client must have created it.
  */
 export function isClientsScheduleTopic(image: MetadataImage, name: string): boolean {

@@ -16,7 +16,6 @@ import { mayDropRecords } from './cleanup-policy.ts';
 import { STREAMS_CONFIG } from './durable-stream-topics.ts';
 import type { Topic } from './entities.ts';
 import { unfencedBrokers } from './fenced-brokers.ts';
-import { PROTECTION_LEVEL, requireLevel } from './metadata-feature-level.ts';
 import type { MetadataImage } from './metadata-image.ts';
 import { TOPIC_SETTINGS, topicConfigOf } from './topic-configs.ts';
 
@@ -32,15 +31,10 @@ export function deletionRefusal(
   const isOwn = topic.configs.has(DELETE_ENABLE);
   if (!(isOwn ? protectsItself(topic.configs, config) : brokersProtect(image, config)))
     return undefined;
-  const older = olderBrokers(image);
   const reason = isOwn
     ? `The topic ${topic.name} is protected by its config ${DELETE_ENABLE}=false.`
     : `The topic ${topic.name} was not deleted, because a broker has ${DELETE_ENABLE}=false.`;
-  const next =
-    older.length === 0
-      ? `To delete it, first run: ${liftCommand(topic.name)}`
-      : `Brokers of an older version (${older.join(', ')}) ignore that setting, so no topic is protected until they are upgraded. To delete it, upgrade them, and run: ${liftCommand(topic.name)}`;
-  return new BrokerError('TOPIC_DELETION_DISABLED', `${reason} ${next}`);
+  return new BrokerError('TOPIC_DELETION_DISABLED', `${reason} To delete it, first run: ${liftCommand(topic.name)}`);
 }
 
 /** Returns the error for deleting records by offset, or undefined if the protection allows it. */
@@ -71,22 +65,13 @@ export function changeRefusal(
   );
 }
 
-/**
- * An older broker ignores the config, and refuses to restore a topic that has it, whatever its value.
- * So a topic can have it only once no such broker can start again.
- */
-export function checkProtectionLevel(image: MetadataImage, changes: Changes): void {
-  if (typeof changes.get(DELETE_ENABLE) !== 'string') return;
-  requireLevel(image, PROTECTION_LEVEL, `A topic can set ${DELETE_ENABLE}`, 'INVALID_CONFIG');
-}
-
-/** Adds the brokers' protection to a topic's described configs, unless an older broker ignores it. */
+/** Adds the brokers' protection to a topic's described configs. */
 export function withBrokersProtection(
   entries: ConfigEntry[],
   image: MetadataImage,
   config: BrokerConfig,
 ): ConfigEntry[] {
-  if (!brokersProtect(image, config) || olderBrokers(image).length > 0) return entries;
+  if (!brokersProtect(image, config)) return entries;
   if (entries.some(({ name }) => name === DELETE_ENABLE)) return entries;
   const own = { name: DELETE_ENABLE, value: 'false', source: 'broker' } as const;
   const documentation = TOPIC_SETTINGS[DELETE_ENABLE]!.doc;
@@ -103,14 +88,6 @@ function brokersProtect(image: MetadataImage, config: BrokerConfig): boolean {
     !config.deleteTopicEnable ||
     unfencedBrokers(image).some(({ defaults }) => defaults?.[DELETE_ENABLE] === 'false')
   );
-}
-
-function olderBrokers(image: MetadataImage): number[] {
-  if (image.level >= PROTECTION_LEVEL) return [];
-  return unfencedBrokers(image)
-    .filter(({ level = 0 }) => level < PROTECTION_LEVEL)
-    .map(({ nodeId }) => nodeId)
-    .toSorted((a, b) => a - b);
 }
 
 /** The brokers delete these themselves, once the streams topic is gone. */

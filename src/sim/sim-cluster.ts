@@ -66,8 +66,7 @@ export interface SimClusterOptions {
    */
   readonly hasGateways?: boolean;
   /**
-   * Simulates a cluster that an older version created at this metadata level (feature version), and
-   * whose upgrade is not finalized.
+   * Simulates a cluster that an older version created at this metadata level (feature version).
    */
   readonly metadataLevel?: number;
   /**
@@ -231,7 +230,8 @@ export class SimCluster {
         ...this.endpointOf(id),
         peerPort: advertisedPeerPort ?? peerPort,
         level: METADATA_LEVEL,
-        ...(rack !== undefined && { rack, defaults: votedDefaultsOf(this.configOf(id)) }),
+        defaults: votedDefaultsOf(this.configOf(id)),
+        ...(rack !== undefined && { rack }),
       },
     });
     if (this.ids.includes(id)) return;

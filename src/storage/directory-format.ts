@@ -3,16 +3,9 @@
  * release refuses to open a directory whose format is newer than it supports. So a broker upgrades
  * the format only once the cluster can no longer be downgraded to an older release.
  *
- * Each format locks out the releases that lack a certain feature:
- *
  * - Format 2: bookkeeping files such as `journal-files`, which list the other files that must
- * exist. An older release would not update these lists. The code calls this format "exact".
- * - Format 3: compacted topics. An older release would delete their records by age.
- * - Format 4: transactions.
- * - Format 5: groups other than classic groups.
- * - Format 6: fenced brokers, and the features of metadata levels 7 to 9.
- * - Format 7: pages of delayed records in `__consumer_offsets`.
- * - Format 8: protected topics. An older release would delete them.
+ * exist. The code calls this format "exact".
+ * - Format 8: that of 0.13.0. A broker migrates an older directory to it on opening.
  * - Format 9: scheduled records are stored by key, and committed offsets have key limits.
  */
 import type { Clock, Timer } from '../platform/clock.ts';
@@ -28,8 +21,7 @@ import {
 
 const RETRY_MS = 5000;
 const EXACT_FORMAT = 2;
-const GAPS_FORMAT = 3;
-export const FENCE_FORMAT = 6;
+export const BASE_FORMAT = 8;
 
 export interface DirectoryFormatModules {
   readonly disk: Disk;
@@ -43,9 +35,7 @@ export class DirectoryFormat {
   private meta: MetaProperties;
   private raising: Promise<void> | undefined;
   private retry: Timer | undefined;
-  private readonly waiting: (() => void)[] = [];
   private wanted = 0;
-  private preparation: (() => Promise<void>) | undefined;
   private isClosed = false;
 
   private constructor(directory: string, meta: MetaProperties, modules: DirectoryFormatModules) {
@@ -62,20 +52,9 @@ export class DirectoryFormat {
     );
   }
 
-  /**
-   * True if the directory has format 2 or later. That format locks out old Flotilla versions that
-   * do not update the bookkeeping files (such as `journal-files`), so those files can be trusted.
-   */
+  /** True if the bookkeeping files, such as `journal-files`, can be trusted. */
   get isExact(): boolean {
     return this.meta.formatVersion >= EXACT_FORMAT;
-  }
-
-  /**
-   * True if the directory has format 3 or later, which allows compacted logs. Old Flotilla versions
-   * that cannot read such logs reject this format.
-   */
-  get hasGaps(): boolean {
-    return this.meta.formatVersion >= GAPS_FORMAT;
   }
 
   /**
@@ -95,26 +74,12 @@ export class DirectoryFormat {
    */
   async nameJournals(journals: readonly string[]): Promise<void> {
     if (journals.join() === this.journals.join()) return;
-    const meta = { ...this.meta, journals };
-    await replaceFile(this.modules.disk, this.directory, META_PROPERTIES, encodeMeta(meta));
-    this.meta = meta;
+    await this.write({ journals });
   }
 
-  /**
-   * Calls `then` once, as soon as the directory has format 2 or later (`isExact`). That is either
-   * immediately or after the format has been upgraded.
-   */
-  whenExact(then: () => void): void {
-    if (this.isExact) then();
-    else this.waiting.push(then);
-  }
-
-  /**
-   * Sets a callback that runs before the directory is upgraded from format 1. A failed upgrade is
-   * retried, so the callback must be safe to run again after it was interrupted.
-   */
-  prepare(step: () => Promise<void>): void {
-    this.preparation = step;
+  /** Raises an older directory to `BASE_FORMAT`. Its bookkeeping files must be durable by now. */
+  async migrate(): Promise<void> {
+    if (this.meta.formatVersion < BASE_FORMAT) await this.writeVersion(BASE_FORMAT);
   }
 
   /**
@@ -131,14 +96,6 @@ export class DirectoryFormat {
     });
   }
 
-  /** Like `raise`, but resolves with whether the format is durable after one attempt. */
-  async raiseNow(version: number): Promise<boolean> {
-    await this.raising;
-    this.raise(version);
-    await this.raising;
-    return this.meta.formatVersion >= version;
-  }
-
   private get isRaised(): boolean {
     return this.meta.formatVersion >= this.wanted;
   }
@@ -150,11 +107,9 @@ export class DirectoryFormat {
   }
 
   private async store(): Promise<void> {
-    const { disk, clock, logger } = this.modules;
-    const meta = { ...this.meta, formatVersion: this.wanted };
+    const { clock, logger } = this.modules;
     try {
-      if (!this.isExact) await this.preparation?.();
-      await replaceFile(disk, this.directory, META_PROPERTIES, encodeMeta(meta));
+      await this.writeVersion(this.wanted);
     } catch (error) {
       logger.warn('directory-format-not-raised', { reason: String(error) });
       if (this.isClosed) return;
@@ -162,11 +117,18 @@ export class DirectoryFormat {
         this.retry = undefined;
         this.raise(this.wanted);
       });
-      return;
     }
+  }
+
+  private async writeVersion(version: number): Promise<void> {
+    await this.write({ formatVersion: version });
+    this.modules.logger.info('directory-format-raised', { version });
+  }
+
+  private async write(change: Partial<MetaProperties>): Promise<void> {
+    const meta = { ...this.meta, ...change };
+    await replaceFile(this.modules.disk, this.directory, META_PROPERTIES, encodeMeta(meta));
     this.meta = meta;
-    logger.info('directory-format-raised', { version: meta.formatVersion });
-    if (this.isExact) for (const then of this.waiting.splice(0)) then();
   }
 }
 

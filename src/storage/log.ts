@@ -317,11 +317,7 @@ export interface Compacted {
   readonly horizonMs: number;
 }
 
-/**
- * Compacts closed segments. Removed batches leave offset gaps, and older Flotilla versions treat
- * such gaps as damage. So do not compact a log while an older version might still read one of its
- * replicas.
- */
+/** Compacts closed segments. Removed batches leave offset gaps. */
 export interface Rewriter {
   /**
    * Returns the range of closed, committed segments that starts at `from`, or undefined if there

@@ -27,8 +27,7 @@ export const DISCARDED = 'meta.properties.discarded';
 export const LOCAL_BROKERS = 'brokers';
 /**
  * The newest data directory format that this release supports. It also reads all earlier formats.
- * An existing directory keeps its earlier format for as long as the cluster can still be downgraded
- * (directory-format.ts).
+ * A directory keeps the format of 0.13.0 until the upgrade is finalized (directory-format.ts).
  */
 export const FORMAT_VERSION = 9;
 /**

@@ -41,11 +41,6 @@ export interface SegmentedLogOptions {
   readonly indexCache?: CacheBudget;
   readonly indexIntervalBytes?: number;
   /**
-   * True if older Flotilla versions can no longer start on this data directory. It is then safe for
-   * the log to write files that those versions would misread.
-   */
-  readonly isClosedToOlder?: boolean;
-  /**
    * True if the log backs a state machine. Retention and key compaction then do not apply. Old
    * entries are deleted only when a snapshot of the state machine is passed to `compactTo`.
    */

@@ -50,11 +50,7 @@ function gateSteps(): ReleaseStep[] {
   );
   const upgrade: ReleaseStep = {
     name: `upgrade from ${LAST_RELEASE.version}`,
-    command: () => [
-      'env',
-      `UPGRADE_FROM=${LAST_RELEASE.commit}`,
-      ...npm('suite', 'scale', 'upgrade', 'mixed-versions'),
-    ],
+    command: () => npm('suite', 'scale', 'upgrade', 'mixed-versions'),
     sharesMachine: true,
   };
   return [

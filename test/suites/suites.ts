@@ -198,7 +198,7 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     takes: 'hours',
     command: script('test/suites/scale/main.ts'),
     release: {
-      args: ['upgrade', 'mixed-versions'],
+      args: ['old-upgrade'],
       watches: ['src/metadata', 'src/protocol', 'src/storage'],
     },
   },

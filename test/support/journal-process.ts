@@ -57,7 +57,6 @@ export class Process {
       fileBytes,
       hasBounds,
     });
-    this.journal.allow();
     for (let n = 0; n < count; n += 1) await this.openNext();
     return this;
   }
@@ -77,7 +76,6 @@ export class Process {
       directory: `/data/log-${n}`,
       id: idOf(n),
       settings: SETTINGS,
-      isClosedToOlder: true,
       ...(reserve && { reserve }),
       generation,
     });

@@ -69,11 +69,6 @@ export async function turnsOfTimers(count: number): Promise<void> {
 }
 
 const JOURNAL = '/data/journal';
-/**
- * If this path exists, the test log assumes that an older Flotilla version might still open the
- * data directory.
- */
-const MAY_BE_OLDER = '/data/older';
 /** Small, so that journal files are created and deleted often. */
 const JOURNAL_FILE_BYTES = 1500;
 /**
@@ -114,7 +109,6 @@ export async function openLog(disk: Disk, options: OpenOptions = {}): Promise<Se
     bootstrap: BOOTSTRAP,
     settings: options.settings ?? SMALL,
     flush,
-    isClosedToOlder: !(await hasDirectory(disk, MAY_BE_OLDER)),
     logger: options.logger ?? SILENT,
     tailCacheBytes: options.tailCacheBytes ?? 600,
     indexIntervalBytes: INDEX_INTERVAL_BYTES,
@@ -135,7 +129,7 @@ async function hasDirectory(disk: Disk, path: string): Promise<boolean> {
 }
 
 async function openJournal(disk: Disk, flush: FlushScheduler): Promise<Journal> {
-  const journal = await Journal.open({
+  return await Journal.open({
     disk,
     flush,
     logger: SILENT,
@@ -144,8 +138,6 @@ async function openJournal(disk: Disk, flush: FlushScheduler): Promise<Journal> 
     directory: JOURNAL,
     fileBytes: JOURNAL_FILE_BYTES,
   });
-  journal.allow();
-  return journal;
 }
 
 export interface LogContent {
@@ -220,15 +212,10 @@ export class LogRig {
     return [...this.boundaries, ...inside].sort(comparePositions);
   }
 
-  /**
-   * Opens a new log. With `hasJournal`, small writes go to a write-ahead journal first. With
-   * `mayBeOlder`, the data directory is marked as one that an older Flotilla version might still
-   * open.
-   */
-  async open({ hasJournal = false, mayBeOlder = false } = {}): Promise<this> {
+  /** Opens a new log. With `hasJournal`, small writes go to a write-ahead journal first. */
+  async open({ hasJournal = false } = {}): Promise<this> {
     await this.disk.makeDirectory('/data');
     if (hasJournal) await this.disk.makeDirectory(JOURNAL);
-    if (mayBeOlder) await this.disk.makeDirectory(MAY_BE_OLDER);
     await this.disk.syncDirectory('/data');
     await this.disk.syncDirectory('/');
     this.onDisk(this.disk);

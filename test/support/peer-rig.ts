@@ -86,6 +86,8 @@ export class PeerSide {
   atWork: Refusal | undefined;
   /** False stands for a release without bulk connections. `encodeIds` cannot number frames. */
   hasBulk = false;
+  /** Whether the peers' last registrations are from a release before 0.13.0. */
+  arePeersOld = false;
   readonly links = new Map<NodeId, PeerLink>();
   readonly tunnels: Tunnels;
   private readonly handshake: HandshakeModules;
@@ -110,6 +112,7 @@ export class PeerSide {
       isComplete: () => false,
       expectedDirectory: (peer) => idOf('D', peer),
       isRemoved: () => false,
+      wasOld: () => this.arePeersOld,
       hosts: () => [hostOf(1), hostOf(2)],
       linkOf: (peer) => this.links.get(peer),
       unknownPeers: { mayCome: () => false, welcome: (peer) => this.links.get(peer)! },

@@ -125,7 +125,6 @@ export interface AssignedTopic extends PartitionsOfTopic {
  * `owned` is empty.
  *
  * Errors:
- * - UNSUPPORTED_VERSION: the cluster upgrade that enables this protocol has not been finalized.
  * - GROUP_ID_NOT_FOUND on a join: the group is of another type and cannot be converted.
  * - FENCED_MEMBER_EPOCH or UNKNOWN_MEMBER_ID: the client must drop all partitions and rejoin.
  */

@@ -149,7 +149,7 @@ export type TransactionResponse =
    * rejected. If it lists any, then no partition was added.
    *
    * `transactionNumber` is the sequence number of the transaction within its transactional id. It
-   * is undefined if nothing was added, or if the coordinator runs an older release.
+   * is undefined if nothing was added.
    */
   | {
       readonly kind: 'add';

@@ -28,7 +28,7 @@ export interface BrokerEntry {
   readonly peerPort: number;
   /** The value of the `broker.rack` setting. */
   readonly rack?: string;
-  /** Absent for a member. Older brokers always omit it. */
+  /** Absent for a member. */
   readonly departure?: Departure;
 }
 
@@ -45,10 +45,7 @@ export interface Traffic {
   /** Bytes read by consumers. Replication traffic is not included. */
   readonly bytesOut: number;
   readonly recordsOut: number;
-  /**
-   * Commit latency statistics. Omitted if no batch was committed. Older brokers always omit this
-   * field.
-   */
+  /** Commit latency statistics. Omitted if no batch was committed. */
   readonly commits?: Commits;
 }
 
@@ -98,16 +95,16 @@ export interface Load {
   }[];
   readonly retentionDelay?: RetentionDelay;
   readonly traffic: TrafficBySecond;
-  /** The broker's wall-clock time. Older versions omit it. */
+  /** The broker's wall-clock time. */
   readonly timeMs?: number;
-  /** The broker's version of Flotilla. Brokers before 0.5.0 omit it. */
+  /** The broker's version of Flotilla. */
   readonly version?: string;
   /**
    * The size and free space, in bytes, of the disk that holds the data directory. Omitted if there
    * is no recent measurement.
    */
   readonly disk?: { readonly size: number; readonly available: number };
-  /** `bytes` is `memory.bytes`. Older versions omit it. */
+  /** `bytes` is `memory.bytes`. */
   readonly memory?: { readonly bytes: number; readonly state: StateUsage };
 }
 

@@ -99,7 +99,6 @@ interface LimitText {
   readonly setting?: string;
 }
 
-/** `state` is undefined for an older broker, which does not report it. */
 export function describeLimit(limit: LimitName, state: StateUsage | undefined): LimitText {
   const { subject, effect, advice, setting }: LimitText = LIMITS[limit];
   if (limit === 'state-memory' && state !== undefined) {

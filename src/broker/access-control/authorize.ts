@@ -72,14 +72,11 @@ export function guarded(broker: LocalBroker, access: Access): LocalBroker {
       change('alter-configs', CLUSTER, () => broker.limitCopies(rate), { copyRate: rate }),
     connectivity: () => broker.connectivity(),
     metadataStatus: () => broker.metadataStatus(),
-    isLeaderProxy: (nodeId) => broker.isLeaderProxy(nodeId),
     lostMsAgo: (nodeId) => broker.lostMsAgo(nodeId),
     findTransactionCoordinator: (transactionalId) =>
       guardOf(access)('describe', transactionalIdOf({ transactionalId }), () =>
         broker.findTransactionCoordinator(transactionalId),
       ),
-    hasTransactions: () => broker.hasTransactions(),
-    hasModernGroups: () => broker.hasModernGroups(),
   };
 }
 

@@ -9,7 +9,6 @@ import { readJson, textIn } from '../../cluster/broker-query.ts';
 
 const ownDisk: AdminQuery<Empty, BrokerDisk> = {
   isWatched: true,
-  olderVersion: 'does not report its disk usage',
   asked: { toWire: () => ({ disk: {} }), fromWire: ({ disk }) => (disk == null ? undefined : {}) },
   own: textIn('disk', isDisk),
   answer: async ({ describeLogs, program }) => {

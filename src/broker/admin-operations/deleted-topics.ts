@@ -7,7 +7,6 @@ import {
   type DeletedTopic,
 } from '../../metadata/archive-entries.ts';
 import { restorableTopicOf } from '../../metadata/deleted-topics.ts';
-import { SUCCESSORS_LEVEL } from '../../metadata/metadata-feature-level.ts';
 import { targetOf } from '../access-control/acl/authorization-error.ts';
 import { topicOf } from '../access-control/authorizer-types.ts';
 import { requestIn, responseIn } from './codecs.ts';
@@ -88,8 +87,8 @@ export const deleteForUndo = operation({
     const topic = await findArchivedTopic(broker, request.topic);
     if (topic?.topicId !== request.topicId) return false;
     const image = broker.image();
-    // An older controller would not note the successor. A restored topic may have the same records.
-    const mayAppend = image.level >= SUCCESSORS_LEVEL && !image.entries(RESTORED).has(topic.name);
+    // A restored topic may have the same records.
+    const mayAppend = !image.entries(RESTORED).has(topic.name);
     const appendsTo = mayAppend ? request.appendsTo : undefined;
     // Its records would go to a topic on which the user has shown no permission.
     if (appendsTo !== undefined && deletedTopicOf(image, appendsTo)?.upload?.name !== topic.name)

@@ -10,7 +10,6 @@ import { readJson, textIn } from '../../cluster/broker-query.ts';
 
 const ownSettings: AdminQuery<Empty, readonly BrokerSetting[]> = {
   isWatched: true,
-  olderVersion: 'does not show its settings',
   asked: {
     toWire: () => ({ settings: {} }),
     fromWire: ({ settings }) => (settings == null ? undefined : {}),

@@ -19,7 +19,6 @@ import { readJson, textIn } from '../../cluster/broker-query.ts';
 
 const ownServer: AdminQuery<TopicPartition, RaftServerState> = {
   isWatched: true,
-  olderVersion: 'does not show its Raft groups',
   asked: {
     toWire: (tp) => ({ raftServer: partitionRequest.toWire(tp) }),
     fromWire: ({ raftServer: tp }) => (tp == null ? undefined : partitionFromWire(tp)),

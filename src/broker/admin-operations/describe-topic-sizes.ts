@@ -37,10 +37,7 @@ export interface PartitionSize {
   readonly sizeBytes: number;
   /** What a trim before the requested offset would free on the leader's disk. */
   readonly freedBytes?: number;
-  /**
-   * The partition's compaction status. Absent if the topic is not compacted, or if the leader runs
-   * an older version.
-   */
+  /** Absent if the topic is not compacted. */
   readonly compaction?: CompactionView;
   /**
    * Set if the leader knows of transactions in this partition. The offset range then overstates the
@@ -65,7 +62,6 @@ export interface TopicSize {
 type OwnSizes = readonly (PartitionSize | TopicSize)[];
 
 const ownSizes: AdminQuery<LogSizesRequest, OwnSizes> = {
-  olderVersion: 'does not report log sizes',
   asked: {
     toWire: (request) =>
       request.trimOffsets

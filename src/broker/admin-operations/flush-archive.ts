@@ -12,7 +12,6 @@ import {
   type TopicPartition,
 } from '../../model/topic-partition.ts';
 import { sleep, withTimeout } from '../../platform/timers.ts';
-import { BrokerError } from '../../model/errors.ts';
 import { lastUploadQuery } from './last-upload-query.ts';
 import type { AdminQuery, OperationContext } from './operation-context.ts';
 import { archivedReplica, noArchive } from './reset-archive.ts';
@@ -36,7 +35,6 @@ export const CATALOG = { topic: METADATA_TOPIC, partition: 0 };
 
 export const flushOnLeader: AdminQuery<TopicPartition, number> = {
   waitMsMax: 20_000,
-  olderVersion: 'cannot upload on request',
   asked: {
     toWire: (tp) => ({ flushArchive: partitionRequest.toWire(tp) }),
     fromWire: ({ flushArchive: wire }) =>
@@ -135,13 +133,8 @@ function uploadCommitted(broker: OperationContext, tp: TopicPartition): Promise<
 }
 
 async function uploadStable(broker: OperationContext, tp: TopicPartition): Promise<number> {
-  try {
-    const query = { ...lastUploadQuery, waitMsMax: flushOnLeader.waitMsMax! };
-    return (await broker.queryLeader(tp, query, tp)).atMs;
-  } catch (error) {
-    if (!(error instanceof BrokerError) || error.errorName !== 'UNSUPPORTED_VERSION') throw error;
-    return uploadCommitted(broker, tp);
-  }
+  const query = { ...lastUploadQuery, waitMsMax: flushOnLeader.waitMsMax! };
+  return (await broker.queryLeader(tp, query, tp)).atMs;
 }
 
 /** Returns the time of the last upload. One that fails does not keep the others from running. */

@@ -9,7 +9,6 @@ import {
   groupsWithConfigs,
   ownGroupConfigs,
 } from '../../metadata/group-configs.ts';
-import { GROUPS_LEVEL, requireLevel } from '../../metadata/metadata-feature-level.ts';
 import type { GroupConfigEntry } from '../../model/group-configs.ts';
 import type { Resource } from '../access-control/authorizer-types.ts';
 import { targetOf } from '../access-control/acl/authorization-error.ts';
@@ -110,7 +109,6 @@ function after(
   { image, config }: OperationContext,
   { groupId, changes, replacesAll = false }: GroupConfigsChange,
 ): ReadonlyMap<string, string> {
-  requireLevel(image(), GROUPS_LEVEL, 'A group can have configs', 'INVALID_CONFIG');
   const before = replacesAll ? new Map<string, string>() : ownGroupConfigs(image(), groupId);
   const wanted = new Map(Object.entries(changes));
   return checkedGroupConfigs(before, wanted, { image: image(), broker: config });

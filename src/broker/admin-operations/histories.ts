@@ -17,7 +17,6 @@ type Events = readonly string[];
 
 export const ownEvents: AdminQuery<HistoryQuestion, Events> = {
   waitMsMax: 5000,
-  olderVersion: 'keeps no history',
   asked: {
     toWire: ({ atMs, ...subject }) => ({ history: { ...subject, atMs: timeToWire(atMs) } }),
     fromWire: ({ history }) => {

@@ -22,7 +22,7 @@ export interface BrokerList {
    */
   readonly level: number;
   readonly brokers: readonly BrokerEntry[];
-  /** Set while a new cluster waits for its founders. Older brokers never set it. */
+  /** Set while a new cluster waits for its founders. */
   readonly forming?: Forming;
 }
 

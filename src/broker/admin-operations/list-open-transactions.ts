@@ -54,7 +54,6 @@ const DESCRIBED_MAX = 100;
 const DESCRIBED_AFTER_MS = 1000;
 
 const ownOpen: AdminQuery<Query, readonly OpenInPartition[]> = {
-  olderVersion: 'has no transactions',
   asked: {
     toWire: ({ topic = '', suspects }) => ({
       openTransactions: { topic, suspects: [...suspects] },

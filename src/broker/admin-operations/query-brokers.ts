@@ -5,7 +5,6 @@
 import { BrokerError } from '../../model/errors.ts';
 import type { NodeId } from '../../model/ids.ts';
 import { withTimeout } from '../../platform/timers.ts';
-import { defaultsQuery } from '../../cluster/cluster-defaults.ts';
 import { timeQuery } from '../../cluster/time/cluster-time.ts';
 import { RemoteBroker } from '../../cluster/remote-broker.ts';
 import { linksQuery } from '../../cluster/leaders/connectivity-tracker.ts';
@@ -35,9 +34,8 @@ const QUERIES: readonly AdminQuery[] = [
   logEndsQuery,
   logStartQuery,
   stateReport,
-  // These two are special cases of the operations' queries, so they must come before them.
+  // This is a special case of an operation's query, so it must come before them.
   timeQuery,
-  defaultsQuery,
   ...Object.values<Operation>(operations).flatMap(({ question }) => question ?? []),
 ];
 const RESPONSE_MS_MAX = 1000;
@@ -101,17 +99,10 @@ export function queryEach<Requested, Own>(
           own: await (isWatched ? withResponseTimeout(response, nodeId, broker) : response),
         };
       } catch (error) {
-        return { nodeId, problem: problemOf(error, question) };
+        return { nodeId, problem: error instanceof BrokerError ? error.message : String(error) };
       }
     }),
   );
-}
-
-function problemOf(error: unknown, { olderVersion }: AdminQuery): string {
-  if (!(error instanceof BrokerError)) return String(error);
-  return error.errorName === 'UNSUPPORTED_VERSION' && olderVersion !== undefined
-    ? `It runs an older version, which ${olderVersion}.`
-    : error.message;
 }
 
 /** Handles a query from another broker. Returns undefined if this version does not support it. */

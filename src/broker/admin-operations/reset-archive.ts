@@ -49,7 +49,6 @@ const resetOnLeader: AdminQuery<TopicPartition, true> = {
 
 const repairOnLeader: AdminQuery<RepairRequest, ArchiveRepair> = {
   waitMsMax: 20_000,
-  olderVersion: 'cannot repair an archive',
   asked: {
     toWire: (request) => ({ repairArchive: request }),
     fromWire: ({ repairArchive: wire }) => (wire == null ? undefined : repairFromWire(wire)),

@@ -20,7 +20,7 @@ import {
 import { restorableTopicOf, undoCommandOf } from '../../metadata/deleted-topics.ts';
 import type { MetadataImage } from '../../metadata/metadata-image.ts';
 import { entriesBefore } from '../../metadata/entries.ts';
-import { ARCHIVE_LEVEL, requireLevel } from '../../metadata/metadata-feature-level.ts';
+import { requireFormed } from '../../metadata/forming.ts';
 import { STREAMS_CONFIG, STREAMS_LOG } from '../../metadata/durable-stream-topics.ts';
 import { idFromWire, idToWire } from '../../metadata/protobuf-field-conversions.ts';
 import { BrokerError } from '../../model/errors.ts';
@@ -118,7 +118,7 @@ async function begin(
   const topic = { ...requested, isInternal };
   if (!request.validateOnly) broker.restoreActivity.requested();
   await caughtUp();
-  requireLevel(image(), ARCHIVE_LEVEL, 'A restore works');
+  requireFormed(image(), 'A restore works');
   const existing = image().topic(name);
   const started = restoreMarkOf(image(), RESTORING, name);
   if (existing !== undefined) {

@@ -53,7 +53,6 @@ export class TopicDeletion {
   private readonly deadlineMs: number;
   private readonly missing = new Map<ArchivedPart, string>();
   private token: string | undefined;
-  private hasOlderLeader = false;
   private uploadedMs: number | undefined;
   private storageRetriesEndMs: number | undefined;
   private isOver = false;
@@ -76,15 +75,8 @@ export class TopicDeletion {
       await this.attempt('records', this.close(), STEP_MS_MAX);
       const upload = await this.upload();
       const appendsTo = upload.isEmpty === true ? undefined : undo?.appendsTo;
-      const isKept = appendsTo !== undefined && this.missing.size === 0 && !this.hasOlderLeader;
+      const isKept = appendsTo !== undefined && this.missing.size === 0;
       if (undo !== undefined && upload.isEmpty !== true && !isKept) return false;
-      // An older controller would delete a new topic that has taken the name during the upload.
-      if (broker.image().topic(name)?.topicId !== topicId) {
-        throw new BrokerError(
-          'UNKNOWN_TOPIC_OR_PARTITION',
-          `The topic ${name} was already deleted.`,
-        );
-      }
       const archived = { topicId, token: this.token, upload, appendsTo };
       await broker.changeMetadata({ kind: 'delete-topic', name, archived });
       isDeleted = true;
@@ -144,7 +136,6 @@ export class TopicDeletion {
       name,
       deletedMs: Math.floor((this.uploadedMs ?? clock.now()) + CLOCK_SLACK_MS),
       missing: [...this.missing.keys()],
-      ...(this.hasOlderLeader && { hadOlderLeader: true }),
       ...(isEmpty && { isEmpty }),
       ...(topicId && schedule && { schedule: { topicId, ends: schedule } }),
     };
@@ -192,15 +183,7 @@ export class TopicDeletion {
     this.requireTime();
     const closure = token === undefined ? undefined : { topicId: this.topic.topicId, token };
     const abortsTransactions = closure !== undefined && this.timeLeft() <= UPLOAD_AFTER_ABORT_MS;
-    try {
-      return await broker.queryLeader(tp, lastUploadQuery, { ...tp, closure, abortsTransactions });
-    } catch (error) {
-      if (!(error instanceof BrokerError) || error.errorName !== 'UNSUPPORTED_VERSION') throw error;
-      this.hasOlderLeader = true;
-      const atMs = await broker.queryLeader(tp, flushOnLeader, tp);
-      const { offset = 0 } = await broker.broker().listOffsets({ ...tp, at: { kind: 'latest' } });
-      return { end: offset, atMs };
-    }
+    return await broker.queryLeader(tp, lastUploadQuery, { ...tp, closure, abortsTransactions });
   }
 
   private async hasNothingScheduled(): Promise<boolean> {

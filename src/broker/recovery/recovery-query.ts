@@ -26,9 +26,8 @@ export interface RecoveryQuery {
   readonly lost: readonly NodeId[];
   /** If true, the lost brokers are durably fenced before anything else happens. */
   readonly fences?: boolean;
-  /** Stored with the fence. Older brokers neither send nor read this. */
+  /** Stored with the fence. */
   readonly survivors?: readonly NodeId[];
-  /** Older brokers neither send nor read this. */
   readonly archiveWaitMs?: number | undefined;
   readonly forces?: readonly ForcedLeader[];
   readonly describes?: readonly PartitionId[];
@@ -44,20 +43,17 @@ export interface RecoveryAnswer {
   readonly connected?: NodeId;
   /** For each of `forces`, whether the election has begun. */
   readonly forced: readonly boolean[];
-  /** Where each of those logs ended at its election. Older brokers do not send this. */
+  /** Where each of those logs ended at its election. */
   readonly ends?: readonly (number | null)[];
   readonly described: readonly LocalReplica[];
-  /** For each of `describes`, the term of the last leader that was announced. Older brokers do not send this. */
+  /** For each of `describes`, the term of the last leader that was announced. */
   readonly terms?: readonly number[];
-  /** Those of `lost` that this broker has fenced. Only 0.11.0 reads this. */
-  readonly fenced?: readonly NodeId[];
-  /** Absent without an archive, and from older brokers. */
+  /** Absent without an archive. */
   readonly archive?: ImportStatus | undefined;
 }
 
 export const recoveryQuery: AdminQuery<RecoveryQuery, RecoveryAnswer> = {
   waitMsMax: 10_000,
-  olderVersion: 'cannot take part in a recovery; upgrade it first',
   asked: {
     toWire: (query) => ({ recovery: JSON.stringify(query) }),
     fromWire: ({ recovery }) =>
@@ -80,7 +76,6 @@ export const recoveryQuery: AdminQuery<RecoveryQuery, RecoveryAnswer> = {
       ends,
       described: describes.map((id) => describe(host, id)),
       terms: describes.map((id) => host.leadership.get(partitionKey(id))?.term ?? 0),
-      fenced: lost.filter((id) => host.peers.isRemoved(id)),
       archive: importWait?.status(),
     };
   },
@@ -107,7 +102,7 @@ async function force(broker: OperationContext, leader: ForcedLeader): Promise<nu
 }
 
 async function importAndElect(
-  { host, archive }: OperationContext,
+  { archive }: OperationContext,
   replica: Replica,
   { term: first, voters, endOffsetMin }: ForcedLeader,
 ): Promise<number | null> {
@@ -115,7 +110,7 @@ async function importAndElect(
   await archive()?.importInto(replica, first);
   const next = term(first + 1);
   if (replica.role === 'failed' || !replica.raft.canForceElection(next)) return null;
-  const forced = { voters, endOffsetMin: host.hasGaps ? endOffsetMin : 0 };
+  const forced = { voters, endOffsetMin };
   const { logEndOffset } = replica;
   replica.step({ kind: 'election-forced', term: next, forced });
   return logEndOffset;

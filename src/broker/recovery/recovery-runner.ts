@@ -11,7 +11,7 @@ import {
   RECOVERY_ID,
   unrecoveredBrokers,
 } from '../../metadata/fenced-brokers.ts';
-import { requireLevel } from '../../metadata/metadata-feature-level.ts';
+import { requireFormed } from '../../metadata/forming.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { NodeId } from '../../model/ids.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
@@ -111,7 +111,7 @@ export class RecoveryRunner implements Recovery {
       this.isUnfinished ||
       examined.some(({ kind }) => ['minority', 'unopened', 'empty'].includes(kind));
     if (!isNeeded || examined[0]!.kind === 'blocked') return survey.planOf(examined, false);
-    requireLevel(storedImage(), 1, 'Partitions can be recovered');
+    requireFormed(storedImage(), 'Partitions can be recovered');
     await survey.fence(survey.lost, archiveWaitMs);
     if (survey.unfenced.length === 0 && examined[0]!.kind === 'serving')
       await changeEntries({ set: [{ ...RECOVERY_ID, value: Uint8Array.of(1) }], removed: [] });

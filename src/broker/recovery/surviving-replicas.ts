@@ -23,7 +23,7 @@ export interface SurvivingReplica {
   readonly mayCampaign: boolean;
   /** True for a leader that has committed its term start and its configuration. */
   readonly isServing: boolean;
-  /** The oldest ones. Absent if there are none, and from older brokers. */
+  /** The oldest ones. Absent if there are none. */
   readonly openTransactions?: readonly OpenTransaction[];
 }
 

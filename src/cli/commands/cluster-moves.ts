@@ -4,7 +4,6 @@ import { finalizeUpgrade } from '../../broker/admin-operation-registry.ts';
 import { BALANCE_REASON } from '../../metadata/reassignment-reasons.ts';
 import { planBalance } from '../../metadata/plan-replica-balancing.ts';
 import { CliError } from '../cli-error.ts';
-import { isBrokerError, retrying } from '../connect/cluster-client.ts';
 import {
   addMoveOptions,
   addWatchOptions,
@@ -67,11 +66,8 @@ export function registerClusterMoves(cluster: Command): void {
         'enable features that older brokers do not support; older brokers can then no longer join',
       ),
   ).action(async (options: ReadingOptions & { readonly finalize?: boolean }) => {
-    if (options.finalize === true) {
-      const finalize = (): Promise<void> =>
-        changeCluster(options, (broker) => broker.ask(finalizeUpgrade, { isAutomatic: false }));
-      await retrying(finalize, { giveUpAfterMs: REGISTERED_MS_MAX, mayRepeat: isOldVersion });
-    }
+    if (options.finalize === true)
+      await changeCluster(options, (broker) => broker.ask(finalizeUpgrade, { isAutomatic: false }));
     const [byLevel, byVersion] = await readFromCluster(options, (broker) =>
       Promise.all([readUpgradeState(broker), readVersionState(broker)]),
     );
@@ -89,17 +85,4 @@ export function registerClusterMoves(cluster: Command): void {
       sentence,
     );
   });
-}
-
-/**
- * How long to retry if finalizing fails because a broker appears to run the old version.
- *
- * That can happen briefly after a rolling upgrade. If a broker registers while the metadata leader
- * still runs the old version, the broker's version is not recorded. The broker therefore registers
- * again every 5 s, until an upgraded metadata leader records it.
- */
-const REGISTERED_MS_MAX = 10_000;
-
-function isOldVersion(error: unknown): boolean {
-  return isBrokerError(error) && error.errorName === 'UNSUPPORTED_VERSION';
 }

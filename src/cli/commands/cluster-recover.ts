@@ -84,7 +84,7 @@ async function recover(options: RecoverOptions): Promise<void> {
     );
     if (others.length > 0)
       printNotice(
-        `--archive-wait has no effect on ${brokersOf(others)}: it needs an archive, and a version after 0.12.0.`,
+        `--archive-wait has no effect on ${brokersOf(others)}: it needs an archive.`,
       );
   }
   if (!isNeeded || options.dryRun === true) {

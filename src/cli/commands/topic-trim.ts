@@ -166,7 +166,6 @@ async function describeFreedSpace(broker: BrokerApi, topic: string, trims: reado
     throw error;
   });
   const known = sizes.filter(({ freedBytes }) => freedBytes !== undefined);
-  // An older broker does not say.
   if (known.length < trims.length) return undefined;
   const freed = known.reduce((sum, { freedBytes = 0 }) => sum + freedBytes, 0);
   const size = showBytes(known.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0));

@@ -204,7 +204,7 @@ function registerDescribe(topic: Command): void {
   });
 }
 
-/** Returns the sizes by partition. A broker that is too old to report them is not an error. */
+/** Returns the sizes by partition, or none if the request is refused. */
 async function sizesOf(broker: BrokerApi, topic: string): Promise<Map<number, PartitionSize>> {
   const { sizes } = await partitionSizes(broker, topic).catch((error: unknown) => {
     if (isBrokerError(error) && !error.retriable) return { sizes: [] };

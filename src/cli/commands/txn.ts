@@ -10,7 +10,7 @@ import { addReadingOptions, readFromCluster, type ReadingOptions } from '../outp
 import { printNotice, writeOutput } from '../output/stdout.ts';
 import { renderJson } from '../output/table.ts';
 import { abortById, abortHanging, type AbortOptions } from '../txn/abort.ts';
-import { askAboutTransactions, findTransaction, idleIds } from '../txn/look-up-transactions.ts';
+import { findTransaction, idleIds } from '../txn/look-up-transactions.ts';
 import { noticesOf, renderList, renderTransaction } from '../txn/render-transactions.ts';
 import { printAvailable } from '../partial-result.ts';
 
@@ -42,7 +42,7 @@ function registerList(txn: Command): void {
     }
     await printAvailable(options, {
       read: async (broker) => {
-        const view = await askAboutTransactions(viewTransactions(broker, topic));
+        const view = await viewTransactions(broker, topic);
         return { view, idle: all && !view.coordinatorsProblem ? await idleIds(broker) : [] };
       },
       missingIn: ({ view }) => (all ? view.coordinatorsProblem : undefined),

@@ -333,7 +333,7 @@ export function outcomeOf(error: unknown): RequestOutcome {
   return error.retriable ? 'not-done' : 'refused';
 }
 
-/** Returns undefined if the user may not make the request, or if the broker is too old for it. */
+/** Returns undefined if the user may not make the request. */
 export function unlessRefused<T>(response: Promise<T>): Promise<T | undefined> {
   return response.catch((error: unknown) => {
     if (isBrokerError(error) && !error.retriable) return undefined;

@@ -18,7 +18,6 @@ import { brokerUrl, schemeOf } from '../../client/connection/broker-url.ts';
 import { systemClock } from '../../client/system-clock.ts';
 import { withTimeout } from '../../platform/timers.ts';
 import { resolveBrokerUrls, withCluster, type BrokerOption } from '../connect/broker-urls.ts';
-import { isBrokerError } from '../connect/cluster-client.ts';
 import { OtherCluster } from '../../client/cluster/open-in-cluster.ts';
 import type { ConnectionFactory } from '../connect/connection-factory.ts';
 import { findKafkaPort } from '../detect-kafka-listener.ts';
@@ -269,8 +268,6 @@ export function transactionsOf(
 }
 
 export function transactionChecks(view: TransactionsView | Error): Check[] {
-  // A version without transactions has none to check.
-  if (isBrokerError(view) && view.errorName === 'UNSUPPORTED_VERSION') return [];
   if (view instanceof Error) return notRun('transactions')(view);
   const where = { name: 'transactions' };
   const overdue = view.transactions.filter(({ isOverdue }) => isOverdue);

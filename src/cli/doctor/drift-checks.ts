@@ -12,7 +12,7 @@ import { ok, problem, type Check } from './check-result.ts';
  * fewer connections.
  */
 const OWN_SETTINGS =
-  /^(?:node\.id|broker\.(?:id|rack)|connections\.max|memory\.bytes|(?:data|log)\.dirs?|log\.level|restart\.command|.*\.(?:host|port)|.*listeners|ssl\..*\.location|flush\.concurrency|threads|leader\.replication\.throttled\.rate)$/;
+  /^(?:node\.id|broker\.(?:id|rack)|connections\.max|memory\.bytes|(?:data|log)\.dirs?|log\.level|restart\.command|.*\.(?:host|port)|.*listeners|ssl\..*\.location|flush\.concurrency|leader\.replication\.throttled\.rate)$/;
 /** Their defaults follow `memory.bytes`. */
 const SIZE_SETTINGS: readonly string[] = SHARE_NAMES.flatMap((share) => settingOf(share) ?? []);
 /** Machines of the same type report slightly different memory. */
@@ -51,7 +51,7 @@ function checkVersions(brokers: readonly SelfDescription[], upgrade?: UpgradeSta
 
 /**
  * Compares the limits for replicated state, which also reveal a smaller heap, and are equal for all
- * large machines. Older brokers report none.
+ * large machines.
  */
 function checkMemory(brokers: readonly SelfDescription[]): Check[] {
   const known = brokers.flatMap(({ nodeId, settings, metrics }) => {

@@ -19,7 +19,7 @@ import {
 } from '../../storage/meta-properties.ts';
 import { examineBroker, isFor } from '../../transport/verify-broker-certificate.ts';
 import { splitStep } from '../error-hint.ts';
-import { diskSpaceCheck, expiryCheck, threadsChecks } from './per-broker-checks.ts';
+import { diskSpaceCheck, expiryCheck } from './per-broker-checks.ts';
 import { ok, problem, type Check } from './check-result.ts';
 import { listenersOfSilentClients, SILENT_CLIENTS } from '../../config/warnings.ts';
 import { memoryShortageOf } from '../../config/memory-shortage.ts';
@@ -56,7 +56,6 @@ export async function examineHost(
       problem({ name: 'setting-value' }, `${consequence}.`, next),
     ),
     ...memory(config, brokers),
-    ...threadsChecks(config.threads),
   ];
 }
 

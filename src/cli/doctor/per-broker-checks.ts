@@ -13,7 +13,6 @@ import type { SelfDescription } from '../../broker/admin-operations/describe-loc
 import { ok, problem, type Check } from './check-result.ts';
 import { MetricsText } from './metrics-text.ts';
 import { clockAheadMs } from '../../cluster/time/cluster-time.ts';
-import { ignoredThreads } from '../../config/warnings.ts';
 
 /** Name prefixes of the metrics that the checks need. */
 export const NEEDED_METRICS: readonly string[] = [
@@ -62,7 +61,6 @@ export interface QueriedBroker {
 export function brokerChecks(asked: QueriedBroker): Check[] {
   const { self } = asked;
   const metrics = new MetricsText(self.metrics);
-  const threads = self.settings.find(({ name }) => name === 'threads')?.value ?? 1;
   return [
     ...checkReady(self),
     checkClock(asked),
@@ -71,7 +69,6 @@ export function brokerChecks(asked: QueriedBroker): Check[] {
     ...openFiles(self, metrics),
     ...nearLimits(self.nodeId, metrics),
     ...certificateChain(self.nodeId, metrics),
-    ...threadsChecks(Number(threads), self.nodeId),
   ];
 }
 
@@ -95,13 +92,6 @@ export function expiryCheck(
     `The ${name} is valid only until ${date}.`,
     'replace it as in docs/operate/certificates.md.',
   );
-}
-
-export function threadsChecks(threads: number, broker?: number): Check[] {
-  if (threads <= 1) return [];
-  const { consequence, next } = ignoredThreads(threads);
-  if (broker === undefined) return [problem({ name: 'threads' }, `${consequence}.`, next)];
-  return [problem({ name: 'threads', broker }, `On broker ${broker}, ${consequence}.`, next)];
 }
 
 function checkReady({ nodeId: broker, notReady }: SelfDescription): Check[] {

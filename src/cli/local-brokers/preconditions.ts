@@ -12,12 +12,6 @@ import { showForming } from '../../metadata/forming.ts';
 import type { NodeId, Uuid } from '../../model/ids.ts';
 
 /**
- * The first metadata version (`level`) at which the controller knows that brokers can share a
- * machine, and places the metadata voters on separate machines.
- */
-const MACHINE_AWARE_LEVEL = 7;
-
-/**
  * Returns why this machine's additional brokers cannot join the cluster yet, or undefined if they
  * can. `self` is the machine's first broker.
  */
@@ -31,10 +25,6 @@ export function joinBlocker(
     return 'The cluster does not accept new brokers yet. Start all of its first voters, or finish its upgrade with: npx flotilla cluster upgrade --finalize';
   }
   const members = membersOf(brokers);
-  // Wait until every broker is upgraded. Any of them could become the controller, and an older
-  // controller could put a majority of the metadata voters on one machine.
-  const older = members.find((broker) => broker.level < MACHINE_AWARE_LEVEL);
-  if (older !== undefined) return `Broker ${older.nodeId} runs an older version. Upgrade it first.`;
   const own = members.find(({ nodeId }) => nodeId === self);
   // Wait until this machine's first broker has registered its rack. Until then, that broker would
   // seem to be in a different rack than the additional brokers, so two replicas of one partition

@@ -31,8 +31,6 @@ import { ACCESS_STAGES } from '../../metadata/archive-entries.ts';
 import { oneLine } from '../output/table.ts';
 
 const ENTRIES_PER_REQUEST = 100;
-/** An older broker rejects the unknown request as invalid. */
-const CANNOT_MARK: ReadonlySet<string> = new Set(['INVALID_REQUEST', 'UNSUPPORTED_VERSION']);
 
 export async function restoreGroupConfigs(
   { use, warn }: RestoreJob,
@@ -102,12 +100,7 @@ export async function markAccess(
   options: { readonly onlyIfFirst?: boolean } = {},
 ): Promise<number> {
   const mark = { source: source.clusterId, stage: ACCESS_STAGES[stage], ...options };
-  try {
-    return await use((broker) => broker.ask(markAccessRestore, mark));
-  } catch (error) {
-    if (isBrokerError(error) && CANNOT_MARK.has(error.errorName)) return ACCESS_STAGES.none;
-    throw error;
-  }
+  return await use((broker) => broker.ask(markAccessRestore, mark));
 }
 
 export async function previewAccess(job: RestoreJob, image: MetadataImage): Promise<AddedAccess> {

@@ -15,13 +15,6 @@ const GROUPS_AT_ONCE = 8;
 const OFFSETS_PER_REQUEST = 100;
 /** A request ends with the partition whose finished ranges reach this number. */
 const RANGES_PER_REQUEST = 1000;
-/** The errors with which an older broker refuses to set the offsets of a group that has members. */
-const HAS_MEMBERS: ReadonlySet<string> = new Set([
-  'UNKNOWN_MEMBER_ID',
-  'ILLEGAL_GENERATION',
-  'REBALANCE_IN_PROGRESS',
-  'NON_EMPTY_GROUP',
-]);
 
 export function warnOfRewinds({ warn }: RestoreJob, groups: readonly GroupPlan[]): void {
   const isRewound = ({ offset, newest }: Offset): boolean => offset < newest;
@@ -49,13 +42,7 @@ export async function restoreGroups(
   const results = await mapConcurrently(groups, GROUPS_AT_ONCE, (group) =>
     setOffsets(job, group, ids),
   );
-  const running = groups.filter((_, at) => results[at] === 'has-members');
-  if (running.length === 0) return results.filter((result) => result === 'set').length;
-  await job.use((broker) => requireTopics(broker, ids));
-  throw new CliError(
-    `The restore has not finished, because these groups have members: ${running.map(({ groupId }) => groupId).join(', ')}.`,
-    'stop their consumers, and run the same command again.',
-  );
+  return results.filter((result) => result === 'set').length;
 }
 
 /** A coordinator treats the offsets of a deleted topic like any others, so its error misleads. */
@@ -75,7 +62,7 @@ async function setOffsets(
   { use, warn }: RestoreJob,
   { groupId, isShareGroup, offsets: all }: GroupPlan,
   ids: ReadonlyMap<string, Uuid>,
-): Promise<'set' | 'has-members' | 'other-type'> {
+): Promise<'set' | 'other-type'> {
   try {
     for (const part of inRequests(all)) {
       // Without the id, a coordinator whose metadata lags would take the offsets for those of the
@@ -97,7 +84,6 @@ async function setOffsets(
     }
     return 'set';
   } catch (error) {
-    if (isBrokerError(error) && HAS_MEMBERS.has(error.errorName)) return 'has-members';
     if (!isBrokerError(error) || error.errorName !== 'GROUP_ID_NOT_FOUND') throw error;
     const listed = all.map((one) => `${showTopicPartition(one)} at ${one.offset}`).join(', ');
     warn(

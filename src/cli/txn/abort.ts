@@ -12,7 +12,7 @@ import { changeCluster, readFromCluster, type ReadingOptions } from '../output-o
 import { writeOutput } from '../output/stdout.ts';
 import { oneLine, renderJson } from '../output/table.ts';
 import { findTopic } from '../find-topic.ts';
-import { askAboutTransactions, findTransaction } from './look-up-transactions.ts';
+import { findTransaction } from './look-up-transactions.ts';
 
 export type AbortOptions = ReadingOptions & ConfirmOptions;
 
@@ -67,7 +67,7 @@ export async function abortHanging(wanted: Wanted, options: AbortOptions): Promi
 async function findHanging(broker: BrokerApi, wanted: Wanted): Promise<TransactionView> {
   const { topic, partition, producerId } = wanted;
   await findTopic(broker, topic, partition);
-  const { transactions } = await askAboutTransactions(viewTransactions(broker, topic));
+  const { transactions } = await viewTransactions(broker, topic);
   const open = transactions
     .filter((one) => one.holds.some((held) => held.partition === partition))
     .filter((one) => producerId === undefined || one.producerId === producerId);

@@ -6,28 +6,12 @@ import { viewOf, viewTransaction } from '../../broker/diagnostics/health/list-op
 import { CliError } from '../cli-error.ts';
 import { isBrokerError } from '../connect/cluster-client.ts';
 
-/**
- * Awaits a transaction request. If an older broker rejects it with UNSUPPORTED_VERSION, throws an
- * error that explains why.
- */
-export async function askAboutTransactions<T>(asked: Promise<T>): Promise<T> {
-  try {
-    return await asked;
-  } catch (error) {
-    if (!isBrokerError(error) || error.errorName !== 'UNSUPPORTED_VERSION') throw error;
-    throw new CliError(
-      'This broker runs an older version, which has no transactions.',
-      'check the progress of the upgrade with: npx flotilla cluster upgrade',
-    );
-  }
-}
-
 export async function findTransaction(
   broker: BrokerApi,
   transactionalId: string,
 ): Promise<TransactionView> {
   try {
-    return await askAboutTransactions(viewTransaction(broker, transactionalId));
+    return await viewTransaction(broker, transactionalId);
   } catch (error) {
     if (!isBrokerError(error) || error.errorName !== 'TRANSACTIONAL_ID_NOT_FOUND') throw error;
     throw new CliError(

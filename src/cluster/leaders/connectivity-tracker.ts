@@ -21,7 +21,7 @@ interface Links {
   readonly from: NodeId;
   /** The brokers that `from` is connected to, including itself. */
   readonly reached: readonly NodeId[];
-  /** True if its metadata gate is closed. Older brokers omit this. */
+  /** True if its metadata gate is closed. */
   readonly isBehind?: boolean | undefined;
 }
 
@@ -246,7 +246,6 @@ export class ConnectivityTracker implements Connectivity {
     if (this.polled.has(peer)) return;
     const { clock, host, askBroker } = this.modules;
     this.polled.add(peer);
-    // Older brokers reject the query.
     const links = this.links();
     const response = await askBroker(peer, linksQuery, links).catch(() => undefined);
     this.polled.delete(peer);

@@ -3,6 +3,7 @@
  * applied locally if this broker leads the metadata partition, and is otherwise forwarded to the
  * leader.
  */
+import { BASE_LEVEL } from '../../metadata/metadata-feature-level.ts';
 import {
   deletedTopicError,
   replacedMsOf,
@@ -115,6 +116,11 @@ export class ControllerClient {
    */
   async raiseLevel(level: number, expectedBrokers: number): Promise<void> {
     await this.change({ kind: 'finalize-upgrade', isAutomatic: true, expectedBrokers, level });
+  }
+
+  /** A controller of 0.13.0 takes this for an operator's request, which has the same result. */
+  async raiseToBaseLevel(): Promise<void> {
+    await this.change({ kind: 'finalize-upgrade', isAutomatic: false, level: BASE_LEVEL });
   }
 
   /**

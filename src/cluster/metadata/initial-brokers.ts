@@ -8,6 +8,7 @@ import type { BrokerRegistration } from '../../metadata/entities.ts';
 import type { Founding } from '../../metadata/forming.ts';
 import type { Configuration } from '../../model/log-entry.ts';
 import type { MetaProperties } from '../../storage/meta-properties.ts';
+import { refuseOldBrokers } from './old-brokers.ts';
 
 export function peerAddressOf({
   nodeId,
@@ -20,13 +21,14 @@ export function peerAddressOf({
 
 /**
  * Checks that the data directory is not an outdated copy, or a copy of a running broker's
- * directory. Rejects with StorageRefused if it is. Call this before `BrokerNode.start`.
+ * directory, and that no peer is too old. Rejects with StorageRefused otherwise. Call this before `BrokerNode.start`.
  */
 export async function refuseCopies(
   directory: string,
   meta: MetaProperties,
   modules: IdentityCheckModules,
 ): Promise<string | undefined> {
+  await refuseOldBrokers(directory, meta, modules);
   const { nodeId, directoryId, clusterId, formatId } = meta;
   return await checkIdentity(
     {

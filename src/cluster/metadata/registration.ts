@@ -6,8 +6,7 @@ import type { BrokerConfig } from '../../config/resolved-config.ts';
 import type { PeerConnections } from '../../host/peers/peer-connections.ts';
 import type { MetadataImage } from '../../metadata/metadata-image.ts';
 import {
-  formatOfLevel,
-  GROUPS_LEVEL,
+  BASE_LEVEL,
   METADATA_LEVEL,
 } from '../../metadata/metadata-feature-level.ts';
 import { isSameRegistration } from '../../metadata/register-broker.ts';
@@ -25,7 +24,7 @@ export interface RegistrationModules {
   readonly clock: Clock;
   readonly place?: DataPlace | undefined;
   readonly peers: Pick<PeerConnections, 'address' | 'announce'>;
-  readonly admin: Pick<ControllerClient, 'raiseLevel' | 'registerBroker'>;
+  readonly admin: Pick<ControllerClient, 'raiseLevel' | 'raiseToBaseLevel' | 'registerBroker'>;
   readonly image: () => MetadataImage;
   /**
    * Waits for this broker's metadata to catch up. Rejects if the metadata partition has no leader,
@@ -51,21 +50,6 @@ export class Registration {
     this.config = config;
     this.meta = meta;
     this.modules = modules;
-  }
-
-  /**
-   * True if the cluster's metadata level (feature version) is high enough for share groups and the
-   * new consumer protocol.
-   *
-   * Right after startup, this broker's copy of the metadata can be out of date. A client asks only
-   * once which APIs are supported, so it would keep a wrong result. Until the metadata has caught
-   * up, this getter therefore also returns true if the data directory's format version is new
-   * enough for these features.
-   */
-  get hasModernGroups(): boolean {
-    const { formatVersion, metadataLevel = 0 } = this.meta;
-    if (Math.max(this.modules.image().level, metadataLevel) >= GROUPS_LEVEL) return true;
-    return !this.isCaughtUp && formatVersion >= formatOfLevel(GROUPS_LEVEL);
   }
 
   register(endpoint: Endpoint): void {
@@ -129,17 +113,20 @@ export class Registration {
   }
 
   /**
-   * Asks the controller to raise the metadata level of a new cluster, which is like Kafka's
-   * metadata.version. This is safe because a new cluster has no broker with an older release that
-   * could rejoin later. The controller raises the level only after all initial brokers have
-   * registered. Returns false if the call must be retried.
+   * Asks the controller for the metadata level that needs no operator. A new cluster gets that of its
+   * founders once they have all registered, and an older cluster gets `BASE_LEVEL`. Returns false if
+   * the call must be retried.
    */
   private async raiseLevel(): Promise<boolean> {
+    const { admin, image } = this.modules;
     const { metadataLevel = 0, voters } = this.meta;
-    if (metadataLevel === 0 || this.modules.image().level > 0) return true;
-    return this.modules.admin.raiseLevel(metadataLevel, voters.length).then(
-      () => true,
-      () => false,
-    );
+    try {
+      if (metadataLevel > 0 && image().level === 0)
+        await admin.raiseLevel(metadataLevel, voters.length);
+      if (Math.max(metadataLevel, image().level) < BASE_LEVEL) await admin.raiseToBaseLevel();
+      return true;
+    } catch {
+      return false;
+    }
   }
 }

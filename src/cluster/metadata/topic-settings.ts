@@ -21,7 +21,6 @@ import {
   topicConfigOf,
   type TopicConfig,
 } from '../../metadata/topic-configs.ts';
-import { COMPACTION_LEVEL } from '../../metadata/metadata-feature-level.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { NodeId, Uuid } from '../../model/ids.ts';
 import type { CompactionSettings } from '../../partition/compaction/compaction-priority.ts';
@@ -34,11 +33,7 @@ import { unknownTopic } from '../topic-errors.ts';
 import type { MetadataPartition } from './metadata-partition.ts';
 import type { WriteRules } from '../replicas/partition-service.ts';
 import { checkTiering, wantsTiering } from '../../metadata/tiered-storage-config.ts';
-import {
-  changeRefusal,
-  checkProtectionLevel,
-  withBrokersProtection,
-} from '../../metadata/topic-protection.ts';
+import { changeRefusal, withBrokersProtection } from '../../metadata/topic-protection.ts';
 import { hasArchive, isArchivedTopic } from '../../metadata/archive-entries.ts';
 import type { ClusterDefaults } from '../cluster-defaults.ts';
 
@@ -134,9 +129,7 @@ export class TopicSettings {
   /** Returns undefined if the topic is not compacted. */
   compaction(topicId: Uuid): CompactionSettings | undefined {
     const { image } = this.metadata;
-    // Compaction stays off until the metadata level supports it, because older brokers would treat
-    // the offset gaps that it leaves as corruption.
-    if (image.level < COMPACTION_LEVEL || image.topicById(topicId) === undefined) return undefined;
+    if (image.topicById(topicId) === undefined) return undefined;
     return this.of(topicId).compaction;
   }
 
@@ -173,9 +166,8 @@ export class TopicSettings {
     const topic = image.topic(name);
     if (topic === undefined) throw unknownTopic(image, name, this.config.streamsTopic);
     const wanted = checkTopicConfigs(new Map(Object.entries(changes)), this.config);
-    checkCleanup({ image, before: topic.configs }, wanted, this.config);
+    checkCleanup(topic.configs, wanted, this.config);
     checkTiering({ image, before: topic.configs }, wanted, this.config);
-    checkProtectionLevel(image, wanted);
     const refusal = changeRefusal(topic, wanted, this.config);
     if (refusal !== undefined) throw refusal;
   }

@@ -34,14 +34,13 @@ export class LogCleanup {
     const own = {
       ...modules,
       replicas: () => host.allReplicas(),
-      metadataCaughtUp: () => host.placement.caughtUp().then(() => modules.defaults.ready()),
+      metadataCaughtUp: () => host.placement.caughtUp().then(() => modules.defaults.update()),
     };
     const isOpen = ({ key, producers }: Replica): boolean =>
       producers !== undefined && host.replica(key)?.producers === producers;
     this.retention = new Retention(config.logRetentionCheckIntervalMs, {
       ...own,
       throttle: new CompactionThrottle(config.logCleanerIoMaxBytesPerSecond, modules.clock),
-      mayLeaveGaps: () => host.hasGaps,
       settingsOf: (replica) =>
         isOpen(replica) ? settings.logRetention(replica.options.id.topicId) : undefined,
     });
@@ -56,7 +55,7 @@ export class LogCleanup {
       {
         ...own,
         settingsOf: (replica) =>
-          isOpen(replica) && host.hasGaps
+          isOpen(replica)
             ? settings.compaction(replica.options.id.topicId)
             : undefined,
       },

@@ -6,8 +6,6 @@
  * per broker. An offset that cannot be fetched is unknown, because an old one would make a group
  * appear to be caught up.
  */
-import { mapConcurrently } from '../../base/map-concurrently.ts';
-import { BrokerError } from '../../model/errors.ts';
 import type { NodeId } from '../../model/ids.ts';
 import {
   partitionKey,
@@ -24,16 +22,12 @@ import type { ClusterContext } from '../context.ts';
 /** Selects an offset: `earliest` is the log start offset, and `latest` is the high watermark. */
 export type LogEnd = 'earliest' | 'latest';
 
-export interface LogEndsModules extends Pick<
+export type LogEndsModules = Pick<
   ClusterContext,
   'self' | 'clock' | 'config' | 'host' | 'metadata' | 'askBroker'
-> {
-  /** Sends ListOffsets to the partition leader, which may be another broker. */
-  readonly offsetAt: (tp: TopicPartition, end: LogEnd) => Promise<number | undefined>;
-}
+>;
 
 interface Entry {
-  readonly tp: TopicPartition;
   readonly key: PartitionKey;
   readonly end: LogEnd;
   offset: number | undefined;
@@ -62,7 +56,6 @@ const RESPONSE_MS_MAX = 2000;
 const LOAD_MS_MAX = 2000;
 const ENTRIES_MAX = 100_000;
 const BATCH_ENTRIES_MAX = 2000;
-const LIST_OFFSETS_IN_FLIGHT_MAX = 16;
 
 /** Responds with null for a partition that the broker does not lead. */
 export const logEndsQuery: BrokerQuery<
@@ -153,7 +146,6 @@ export class LogEnds {
     const name = `${end} ${key}`;
     if (!this.entries.has(name) && this.entries.size < ENTRIES_MAX) {
       this.entries.set(name, {
-        tp: { topic, partition },
         key,
         end,
         // A scrape during an election uses the local offset, because a gap would reset the alerts.
@@ -227,24 +219,9 @@ export class LogEnds {
   }
 
   /** Never rejects. */
-  private async send(leader: NodeId, entries: readonly Entry[]): Promise<Offsets> {
-    const { askBroker, offsetAt } = this.modules;
-    try {
-      return await askBroker(
-        leader,
-        logEndsQuery,
-        entries.map(({ key, end }) => [key, end] as const),
-      );
-    } catch (error) {
-      if (!(error instanceof BrokerError && error.errorName === 'UNSUPPORTED_VERSION')) return [];
-    }
-    // An older broker answers for one partition at a time.
-    const ask = ({ tp, end }: Entry) =>
-      offsetAt(tp, end).then(
-        (offset) => ({ offset }),
-        () => null,
-      );
-    return mapConcurrently(entries, LIST_OFFSETS_IN_FLIGHT_MAX, ask);
+  private send(leader: NodeId, entries: readonly Entry[]): Promise<Offsets> {
+    const wanted = entries.map(({ key, end }) => [key, end] as const);
+    return this.modules.askBroker(leader, logEndsQuery, wanted).catch(() => []);
   }
 }
 

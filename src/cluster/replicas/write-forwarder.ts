@@ -86,7 +86,6 @@ export class WriteForwarder {
   private reportClose({ number, unanswered }: Connection): void {
     for (const [leader, count] of unanswered) {
       if (count === 0) continue;
-      // An older leader rejects this, and appends the writes.
       const remote = new RemoteBroker(this.modules.host.peers, leader, 0);
       remote.connectionClosed(number).catch(() => undefined);
     }

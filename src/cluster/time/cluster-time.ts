@@ -22,18 +22,14 @@ export interface TimeRange {
   readonly latestMs: number;
 }
 
-/** A broker that is too old to report a field omits it. */
 export interface TimeReport {
   /** By the machine's clock. */
-  readonly timeMs?: number | undefined;
+  readonly timeMs: number;
   /** The cluster's date, unless it is only this broker's guess. */
   readonly dateMs?: number | undefined;
-  readonly history?: DateHistory | undefined;
-  /** The time since the last skip, which version 0.9.0 has instead of `history`. */
-  readonly steadyMs?: number | undefined;
+  readonly history: DateHistory;
 }
 
-/** Up to 0.11.0, the response is a whole load report, which has the same fields. */
 export const timeQuery: BrokerQuery<
   object,
   TimeReport,
@@ -257,12 +253,11 @@ export class ClusterTime {
     throw new BrokerError('REQUEST_TIMED_OUT', 'Too few brokers have confirmed the time.');
   }
 
-  report(): TimeReport & { readonly timeMs: number } {
+  report(): TimeReport {
     const { jumps } = this.modules;
     const timeMs = this.clock.now();
     const dateMs = this.last?.isGuess === false ? this.date() : undefined;
-    const steadyMs = (dateMs ?? timeMs) - (jumps.skipsAt(dateMs ?? timeMs).at(-1)?.toMs ?? 0);
-    return { timeMs, dateMs, steadyMs, history: jumps.current() };
+    return { timeMs, dateMs, history: jumps.current() };
   }
 
   /** Why ages are lower than the clocks say. */
@@ -309,7 +304,7 @@ export class ClusterTime {
       const roundTripMs = clock.monotonic() - start.monotonicMs;
       pending -= 1;
       // Any clock agrees with a response that took long enough.
-      if (report.timeMs !== undefined && roundTripMs < INTERVAL_MS) {
+      if (report !== undefined && roundTripMs < INTERVAL_MS) {
         const span = { askedMs: start.wallMs, answeredMs: start.wallMs + roundTripMs };
         responses.push({ ...report, roundTripMs, aheadMs: clockAheadMs(report.timeMs, span) });
       }
@@ -324,7 +319,7 @@ export class ClusterTime {
   }
 
   /** Asks a second broker if the first fails, so that one hung process costs no machine its vote. */
-  private async reportOf(machine: Machine): Promise<TimeReport> {
+  private async reportOf(machine: Machine): Promise<TimeReport | undefined> {
     const { self, isConnected, timeOf } = this.modules;
     const { brokers, witness } = machine;
     // Each broker starts elsewhere in the list, so that the first broker does not get all queries.
@@ -335,7 +330,7 @@ export class ClusterTime {
       machine.witness = report && id;
       if (report !== undefined) return report;
     }
-    return {};
+    return undefined;
   }
 
   private conclude(
@@ -374,9 +369,9 @@ export class ClusterTime {
 
     const { jumps } = this.modules;
     const reachedMs = possible.earliestMs;
-    const histories = responses.flatMap(({ history }) => history ?? []);
+    const histories = responses.map(({ history }) => history);
     const own = jumps.measured(isGuess ? reachedMs : dateMs, start.monotonicMs, histories);
-    const votes = responses.slice(1).map((one) => voteOf(one, own));
+    const votes = responses.slice(1).map(voteOf);
     votes.push((ms) => ageBy(own, ms));
     const agesOf = (ms: number): number[] => votes.map((vote) => vote(ms)).sort((a, b) => b - a);
     if (jumps.confirm(agesOf(0)[majority - 1]! - ageBy(own, 0))) this.hasBeenAway = true;
@@ -402,10 +397,7 @@ function clamp(ms: number, { earliestMs, latestMs }: TimeRange): number {
   return Math.min(Math.max(ms, earliestMs), latestMs);
 }
 
-/** The ages by one broker. An older version has skipped what this one has, unless it denies that. */
-function voteOf(response: Response, own: DateHistory): (dateMs: number) => number {
-  const { history, timeMs, dateMs = timeMs!, steadyMs = -Infinity, roundTripMs } = response;
-  if (history !== undefined) return (ms) => ageBy(history, ms) - roundTripMs;
-  const skips = own.skips.filter(({ fromMs }) => fromMs < dateMs - steadyMs);
-  return (ms) => uptimeSince({ dateMs: Math.min(dateMs, own.dateMs), skips }, ms);
+/** The ages by one broker. */
+function voteOf({ history, roundTripMs }: Response): (dateMs: number) => number {
+  return (ms) => ageBy(history, ms) - roundTripMs;
 }

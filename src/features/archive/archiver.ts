@@ -12,7 +12,6 @@ import { messageOf } from '../../base/error-message.ts';
 import { shellOperand } from '../../base/shell-quoting.ts';
 import { showDuration, countOf } from '../../base/format-units.ts';
 import { isRestoring, restoredSources } from '../../metadata/archive-entries.ts';
-import { TRANSACTION_CUT_LEVEL } from '../../metadata/metadata-feature-level.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { GROUPS_TOPIC, partitionKey, type PartitionId } from '../../model/topic-partition.ts';
 import type { RemoteLog } from '../../partition/remote-log.ts';
@@ -413,8 +412,7 @@ export class Archiver implements ArchiveHost {
       const previousMs = controller.newest?.timeMs;
       const { timeMs, hasCut } = await writeCatalog(context, bucket, previousMs, forgotten);
       controller.newest = { timeMs, writtenAtMs: context.clock.monotonic() };
-      const isCutMissing = !hasCut && context.image().level >= TRANSACTION_CUT_LEVEL;
-      controller.uncutCatalogs = isCutMissing ? controller.uncutCatalogs + 1 : 0;
+      controller.uncutCatalogs = hasCut ? 0 : controller.uncutCatalogs + 1;
     }));
   }
 

@@ -18,7 +18,6 @@ import {
   type Ownership,
 } from '../../metadata/archive-entries.ts';
 import { entriesBefore } from '../../metadata/entries.ts';
-import { ARCHIVE_LEVEL, requireLevel } from '../../metadata/metadata-feature-level.ts';
 import { ObjectStoreError } from '../../platform/object-store.ts';
 import type { ArchiveContext } from './context.ts';
 import { areSameBytes } from '../../base/bytes.ts';
@@ -58,7 +57,6 @@ export class BucketCheck {
         () => false,
       );
       if (!isCurrent) return;
-      requireLevel(image(), ARCHIVE_LEVEL, 'the archive works');
       if (isController) await this.claim();
       if (ownershipOf(image())?.isStored !== true) return;
     }

@@ -16,7 +16,7 @@ import type { ArchiveContext } from './context.ts';
 import { retryDelayMs } from './periodic-task.ts';
 import { StoredWait } from './stored-wait.ts';
 
-/** Above the timeout of one S3 request, and below that of the 0.12.0 command. */
+/** Above the timeout of one S3 request. */
 const DEFAULT_WAIT_MS = 90_000;
 /** What later imports get once the wait is used up, because only a part of the bucket may fail. */
 const SHORT_WAIT_MS = 10_000;

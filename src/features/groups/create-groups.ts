@@ -18,7 +18,7 @@ import { IdleGroupUsage } from './idle-group-usage.ts';
 import { LagHistory } from './lag-history.ts';
 import { TopicCleaner } from './topic-cleaner.ts';
 import { StateTopic } from '../../cluster/coordinator/state-topic.ts';
-import { LogEnds, type LogEndsModules } from '../../cluster/replicas/log-ends.ts';
+import { LogEnds } from '../../cluster/replicas/log-ends.ts';
 import type { LimitMonitor } from '../../cluster/limit-monitor.ts';
 import type { Admit } from '../../cluster/replicas/transaction-verifier.ts';
 import type { ClusterContext } from '../../cluster/context.ts';
@@ -30,7 +30,7 @@ interface GroupModules extends ClusterContext, Omit<RetryTopicsModules, 'clock' 
    * Gets the log start offset or the high watermark of a partition from its leader, which may be
    * another broker.
    */
-  readonly offsetAt: LogEndsModules['offsetAt'];
+  readonly offsetAt: (tp: TopicPartition, end: 'earliest' | 'latest') => Promise<number | undefined>;
   readonly admit: Admit;
 }
 
@@ -196,7 +196,7 @@ function createLogStarts(modules: GroupModules): LogStarts {
       const id = idOf(tp);
       const via = id && broker().connectivity().unlinkedLeader(id)?.via;
       if (id === undefined || via === undefined) return offsetAt(tp, 'earliest');
-      // An older peer rejects the query for good, which must not count as the leader's answer.
+      // A failure of the relaying peer must not count as the leader's answer.
       const relayed = await askBroker(via, logStartQuery, { ...tp, ...id }).catch(() => undefined);
       return relayed === undefined ? offsetAt(tp, 'earliest') : relayed.offset;
     },

@@ -50,8 +50,7 @@ export class DisconnectWatcher {
       const how = signal.reason;
       if (!isConnectionEnd(how)) return;
       for (const membership of memberships.values()) {
-        // Ignore errors. A coordinator on an older version does not support this request, and waits
-        // for the full session timeout instead.
+        // If this fails, the coordinator waits for the full session timeout.
         this.notify({ kind: 'client-gone', ...membership, how }).catch(() => undefined);
       }
     };

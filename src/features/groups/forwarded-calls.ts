@@ -33,8 +33,7 @@ export class ForwardedCalls {
     this.lastId += 1;
     const call = `${this.modules.self}-${this.lastId}`;
     const onDisconnect = (): void => {
-      // Ignore errors. The notification fails if the coordinator runs an older version that does
-      // not support it, or if the coordinator has changed and the new one does not know this call.
+      // This fails if the coordinator has changed, and the new one does not know this call.
       notifyDisconnect(call).catch(() => undefined);
     };
     const response = send(call);

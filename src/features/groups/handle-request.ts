@@ -17,7 +17,6 @@ import type {
 } from '../../api/group/requests.ts';
 import { assignedPartitions } from './state/decode-member-metadata.ts';
 import type { MetadataImage } from '../../metadata/metadata-image.ts';
-import { GROUPS_LEVEL, requireLevel } from '../../metadata/metadata-feature-level.ts';
 import { isRestoring } from '../../metadata/archive-entries.ts';
 import { GROUPS_TOPIC, type TopicPartition } from '../../model/topic-partition.ts';
 import { decodeCall, onlyReads } from './state/share/coordinator-rpc-codec.ts';
@@ -85,15 +84,6 @@ export async function handleRequest(
       if (shard.leadership.isLoading) return { kind: 'heartbeat' };
       return shard.leadership.requireActive().handle(request);
     case 'consumer-heartbeat': {
-      // The new consumer protocol needs the feature level GROUPS_LEVEL. If this broker sees a lower
-      // level, its metadata might just be stale, so catch up before checking. A wrong rejection
-      // would make the client stop or fall back to the classic protocol.
-      if (image.level < GROUPS_LEVEL) await metadataCaughtUp(modules);
-      requireLevel(
-        modules.metadata.image,
-        GROUPS_LEVEL,
-        'Groups can use the new consumer protocol',
-      );
       const { mayDescribe, signal } = options;
       return shard.leadership.requireActive().handle({ ...request, mayDescribe }, signal);
     }

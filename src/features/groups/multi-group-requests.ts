@@ -60,14 +60,7 @@ async function listPartition(
 ): Promise<readonly GroupListing[] | undefined> {
   try {
     const response = await coordinators.ask(partition, request);
-    const { groups } = response as GroupResponseOf<'list'>;
-    if (request.topic === undefined || groups.every((one) => one.partitions !== undefined)) {
-      return groups;
-    }
-    throw new BrokerError(
-      'UNSUPPORTED_VERSION',
-      'Their coordinator runs an older version that cannot list the groups of a topic.',
-    );
+    return (response as GroupResponseOf<'list'>).groups;
   } catch (error) {
     if (!(error instanceof BrokerError)) throw error;
     if (request.allowsPartial && error.retriable) return undefined;

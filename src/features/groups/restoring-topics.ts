@@ -14,8 +14,7 @@ export const handleWithRestores: typeof handleRequest = async (
 ) => {
   if (request.kind === 'fetch-offsets') {
     // The error holds up the member's other topics too, so it ends as soon as the offsets are set.
-    // An older command does not say when that is. An offset of 0 then proves nothing, because the
-    // coordinator commits it for new partitions.
+    // An offset of 0 proves nothing, because the coordinator commits it for new partitions.
     const missing = request.partitions?.find(
       (tp) =>
         isInRestore(tp, modules.metadata.image) &&

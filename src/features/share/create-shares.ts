@@ -40,7 +40,6 @@ export function createShares(
       return cluster.replicaOf(tp);
     },
     configOf,
-    level: () => metadata.image.level,
     callCoordinator: coordinators.anywhere,
     writes: new StatePersister(clock, coordinators.anywhere),
     recent: new RecentBatches(config.shares.shareCache),

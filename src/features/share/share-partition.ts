@@ -9,7 +9,6 @@
  * Closing discards the locks that were not stored. The next fetch creates a new instance.
  */
 import type { GroupConfig } from '../../metadata/group-configs.ts';
-import { DELAY_PAGES_LEVEL } from '../../metadata/metadata-feature-level.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { Uuid } from '../../model/ids.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
@@ -61,7 +60,6 @@ export interface SharePartitionModules {
   readonly clock: Clock;
   readonly clusterTime: ClusterTime;
   readonly logger: Logger;
-  readonly level: () => number;
   readonly configOf: (groupId: string) => GroupConfig['share'];
   readonly metadataCaughtUp: () => Promise<void>;
   readonly callCoordinator: CallCoordinator;
@@ -536,7 +534,6 @@ export class SharePartition implements Writer {
       unfinishedMax: Math.min(recordLocksMax, locksMax),
       delayedMax: this.isCoordinatorFull ? 0 : DELAYED_MAX,
       hasDeadLetters: deadLetters !== undefined || !this.knowsConfig,
-      hasPages: this.modules.level() >= DELAY_PAGES_LEVEL,
     };
   }
 

@@ -6,7 +6,6 @@
 import { checkGroupId } from '../groups/state/validate-requests.ts';
 import type { GroupConfig } from '../../metadata/group-configs.ts';
 import type { MetadataPartition } from '../../cluster/metadata/metadata-partition.ts';
-import { GROUPS_LEVEL, requireLevel } from '../../metadata/metadata-feature-level.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { NodeId } from '../../model/ids.ts';
 import { isOwnTopic } from '../../model/topic-partition.ts';
@@ -117,10 +116,6 @@ export class ShareRouter {
   ): Promise<ShareResponse> {
     const { groupId } = request;
     checkGroupId(groupId, true);
-    if (this.modules.metadata.image.level < GROUPS_LEVEL) {
-      await this.modules.metadataCaughtUp();
-      requireLevel(this.modules.metadata.image, GROUPS_LEVEL, 'Share groups work');
-    }
     if (request.kind === 'fetch') return this.fetch(request, signal, mayForward);
     if (request.kind === 'acknowledge') return this.acknowledge(request, signal, mayForward);
     if (request.kind === 'redeliver' && mayForward) return this.redeliver(request);
@@ -223,12 +218,11 @@ export class ShareRouter {
         obstacle: problemOf(error).message,
       }),
     });
-    // A leader of an older version drops `delayed` and `finished`.
+    // A leader of 0.13.0 drops `finished`.
     return {
       kind: 'offsets',
       partitions: partitions.map((one, at) => ({
         ...one,
-        delayed: stored.partitions[at]!.delayed,
         finished: stored.partitions[at]!.finished,
       })),
     };

@@ -253,8 +253,8 @@ export type StreamFailure =
   /** The cluster has reached `streams.max`, or with `limit`, has no memory for a new producer. */
   | { readonly reason: 'too-many-streams'; readonly limit?: 'producers' }
   /**
-   * An operator has to act, so a retry is pointless: the upgrade is not finalized, `streams.max`
-   * is 0, or an ordinary topic has the name of the streams topic.
+   * An operator has to act, so a retry is pointless: `streams.max` is 0, or an ordinary topic
+   * has the name of the streams topic.
    */
   | { readonly reason: 'disabled' }
   /**

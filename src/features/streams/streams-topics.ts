@@ -5,8 +5,6 @@
  */
 import { isRestoring } from '../../metadata/archive-entries.ts';
 import type { Topic } from '../../metadata/entities.ts';
-import { requireFormed } from '../../metadata/forming.ts';
-import { CONDITIONAL_APPEND_LEVEL } from '../../metadata/metadata-feature-level.ts';
 import { isStreamsLog, STREAMS_CONFIG, STREAMS_LOG } from '../../metadata/durable-stream-topics.ts';
 import type { Uuid } from '../../model/ids.ts';
 import { STREAM_TABLE_TOPIC } from '../../model/topic-partition.ts';
@@ -14,9 +12,6 @@ import { StateTopic } from '../../cluster/coordinator/state-topic.ts';
 import type { StreamModules } from './context.ts';
 import { StreamError } from './durable-streams-interface.ts';
 import { rejectWhileRestoring } from '../../cluster/replicas/write-checks.ts';
-
-const NOT_FINALIZED =
-  'Streams work only after the whole cluster is upgraded: upgrade all brokers, then run: npx flotilla cluster upgrade --finalize';
 
 export class StreamsTopics {
   private readonly modules: StreamModules;
@@ -67,9 +62,6 @@ export class StreamsTopics {
     if (found !== undefined) return found;
     if (this.modules.config.streamsMax === 0)
       throw disabled('Streams are disabled, because streams.max is 0.');
-    const { image } = this.modules.metadata;
-    requireFormed(image, 'Streams work');
-    if (image.level < CONDITIONAL_APPEND_LEVEL) throw disabled(NOT_FINALIZED);
     const topic = await this.log.ensure();
     if (isStreamsLog(topic)) return topic;
     // An ordinary topic already has the name of the streams topic. Do not take it over even if it

@@ -4,7 +4,6 @@
  * leader of its target partition.
  */
 import type { Topic } from '../../metadata/entities.ts';
-import { requireLevel, TRANSACTIONS_LEVEL } from '../../metadata/metadata-feature-level.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { NodeId } from '../../model/ids.ts';
 import {
@@ -60,12 +59,6 @@ export class TransactionRouter {
     this.options = options;
     this.modules = modules;
     this.runtime = new CoordinatorRuntime(options, modules);
-  }
-
-  /** True if the whole cluster supports transactions, or will once it has formed. */
-  get isEnabled(): boolean {
-    const { level, founding } = this.modules.metadata.image;
-    return Math.max(level, founding?.level ?? 0) >= TRANSACTIONS_LEVEL;
   }
 
   /**
@@ -149,13 +142,8 @@ export class TransactionRouter {
   }
 
   private async ensureTopic(): Promise<Topic> {
-    const { topic, metadata } = this.modules;
-    // `find` also catches up with the metadata, so the metadata level (the cluster's feature
-    // version) that is checked below is current.
-    const known = await topic.find();
-    if (known !== undefined) return known;
-    requireLevel(metadata.image, TRANSACTIONS_LEVEL, 'Transactions work');
-    return topic.ensure();
+    const { topic } = this.modules;
+    return (await topic.find()) ?? topic.ensure();
   }
 
   private async list(request: ListRequest, mayForward: boolean): Promise<TransactionResponse> {

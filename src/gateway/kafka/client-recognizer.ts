@@ -78,11 +78,6 @@ export interface Workarounds {
    */
   readonly seesLostBrokers?: true;
   /**
-   * The client retries UNSUPPORTED_VERSION until it times out, so the broker sends a different
-   * error, which the client reports immediately.
-   */
-  readonly retriesUnsupportedVersion?: true;
-  /**
    * The client sends a batch to a new leader while an earlier one is still in flight to the old
    * leader. So one connection does not show which batch is the earliest (write-order.ts).
    */
@@ -114,7 +109,7 @@ const PLATFORMATIC: Workarounds = {
   retriesAtOneBroker: true,
 };
 const KAFKA_PYTHON_2_0: Workarounds = { emptyBatchAs: 'earlier-record', exposesMarkers: true };
-const LIBRDKAFKA: Workarounds = { retriesUnsupportedVersion: true, atStaleBroker: 'librdkafka' };
+const LIBRDKAFKA: Workarounds = { atStaleBroker: 'librdkafka' };
 const LIBRDKAFKA_2_10: Workarounds = { ...LIBRDKAFKA, seesLostBrokers: true };
 const JAVA: Workarounds = { writesToTwoLeaders: true, atStaleBroker: 'java' };
 const AIOKAFKA_REFRESH: Workarounds = { atStaleBroker: 'aiokafka' };
@@ -315,8 +310,7 @@ function isAiokafkaRefresh({ name, version, body }: KafkaRequest): boolean {
  * have named this one as the leader of every partition (kafkajs-workaround.ts), so
  * the client sends all its reads here.
  *
- * Older brokers mistake every Metadata v6 client for kafkajs. Current brokers do so only if the
- * client's first requests also look like those of kafkajs.
+ * That happens only if the client's first requests also look like those of kafkajs.
  */
 function mayFollowMetadata6({ name, version, body }: KafkaRequest): boolean {
   if (name === 'Fetch') {

@@ -17,20 +17,6 @@ export function kafkaError(error: unknown): Rejection {
 }
 
 /**
- * Maps the error of a heartbeat request to a Kafka error. `isAnnounced` is true if this broker
- * advertises the heartbeat API.
- *
- * A broker can advertise the API before it has received the metadata that enables it. A heartbeat
- * then fails with UNSUPPORTED_VERSION, which is fatal for clients, so this function returns a
- * retriable error in its place.
- */
-export function heartbeatError(error: unknown, isAnnounced: boolean): Rejection {
-  const rejection = kafkaError(error);
-  if (!isAnnounced || rejection.errorCode !== ERRORS.UNSUPPORTED_VERSION.code) return rejection;
-  return { ...rejection, errorCode: ERRORS.COORDINATOR_LOAD_IN_PROGRESS.code };
-}
-
-/**
  * Returns the Kafka error code for one entry in the response to a group request. An entry is a
  * partition, a member or a group.
  */

@@ -92,12 +92,6 @@ export class KafkaSessions {
       { labels: {}, value: this.sessions.size },
     ]);
     meter.gauge(
-      'flotilla_kafka_answer_bytes',
-      'The same as flotilla_buffer_bytes with the share "responses".',
-      [],
-      () => [{ labels: {}, value: responses.usedBytes }],
-    );
-    meter.gauge(
       'flotilla_kafka_fetch_sessions',
       'Incremental fetch sessions of Kafka consumers.',
       [],

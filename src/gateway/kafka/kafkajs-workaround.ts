@@ -8,7 +8,7 @@
  * names a single broker as the leader of all partitions, and that broker forwards requests to the
  * real leaders.
  */
-import type { ClusterDescription, TopicDescription } from '../../api/broker-api.ts';
+import type { TopicDescription } from '../../api/broker-api.ts';
 import type { LocalBroker } from '../../cluster/local-broker.ts';
 import type { NodeId } from '../../model/ids.ts';
 import { murmur2 } from '../../record/murmur2.ts';
@@ -16,7 +16,6 @@ import { beyondReach, clusterOf, kafkaNodes, type KafkaNode } from './advertised
 import type { CallContext } from './handler-types.ts';
 
 interface ClusterView {
-  readonly cluster: ClusterDescription;
   readonly nodes: readonly KafkaNode[];
   /** The topics that the client has requested. */
   readonly topics?: readonly TopicDescription[];
@@ -32,8 +31,8 @@ interface ClusterView {
  */
 export function oneLeaderFor(
   clientId: string | null,
-  { cluster, nodes, topics = [] }: ClusterView,
-  broker: Pick<LocalBroker, 'isLeaderProxy' | 'connectivity'>,
+  { nodes, topics = [] }: ClusterView,
+  broker: Pick<LocalBroker, 'connectivity'>,
 ): NodeId | undefined {
   const connectivity = broker.connectivity();
   const choose = (candidates: readonly KafkaNode[]): NodeId | undefined =>
@@ -43,14 +42,9 @@ export function oneLeaderFor(
   const hasLeader = ({ partitions }: TopicDescription): boolean =>
     partitions.some(({ leader }) => leader !== undefined);
   if (others.length > 0 && !topics.some(hasLeader)) return choose(others);
-  const listed = cluster.brokers.filter(({ isConnected }) => isConnected);
-  // Disable the workaround if any listed broker runs an older version. That broker would report
-  // the real leaders, and reject requests for partitions that it does not lead.
-  if (listed.some(({ nodeId }) => broker.isLeaderProxy(nodeId) === false)) return undefined;
-  const proxies = nodes.filter(
-    ({ nodeId }) => connectivity.isReached(nodeId) && broker.isLeaderProxy(nodeId) === true,
+  const current = nodes.filter(
+    ({ nodeId }) => connectivity.isReached(nodeId) && !connectivity.isBehind(nodeId),
   );
-  const current = proxies.filter(({ nodeId }) => !connectivity.isBehind(nodeId));
   return choose(current.filter(({ nodeId }) => connectivity.reachesAll(nodeId))) ?? choose(current);
 }
 
@@ -60,7 +54,7 @@ export async function isForwarded(clientId: string | null, at: CallContext): Pro
   if (workarounds.forwardsReads !== 'if-misdirected') return workarounds.forwardsReads === 'always';
   const cluster = await clusterOf(broker);
   const nodes = kafkaNodes(cluster, nodeOf);
-  return oneLeaderFor(clientId, { cluster, nodes }, broker) === cluster.nodeId;
+  return oneLeaderFor(clientId, { nodes }, broker) === cluster.nodeId;
 }
 
 /**

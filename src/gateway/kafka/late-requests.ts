@@ -84,7 +84,7 @@ export class ConnectionTransactions {
 
   /**
    * Records that the producer added partitions or offsets to a transaction over this connection.
-   * `transactionNumber` is undefined if the coordinator runs an older version.
+   * `transactionNumber` is undefined if nothing was added.
    */
   added(producer: ProducerIdentity, transactionNumber: number | undefined): void {
     const key = keyOf(producer);

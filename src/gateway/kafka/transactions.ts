@@ -3,7 +3,7 @@
  * each request version.
  */
 import type { LocalBroker } from '../../cluster/local-broker.ts';
-import { BrokerError, ERRORS } from '../../model/errors.ts';
+import { BrokerError } from '../../model/errors.ts';
 import type { AddRequest, RefusedPartition } from '../../api/transaction/requests.ts';
 import type { CallContext } from './handler-types.ts';
 import { isRetriable, kafkaError, type Rejection } from './error-codes.ts';
@@ -75,17 +75,4 @@ export function forOlderVersion(
   if (errorName === 'TRANSACTION_ABORTABLE' && !abortable)
     return new BrokerError('INVALID_TXN_STATE', message);
   return error;
-}
-
-/**
- * Makes librdkafka fail immediately when transactions are unavailable because the cluster's upgrade
- * is not finalized. Kafka always supports transactions, so librdkafka retries UNSUPPORTED_VERSION
- * and eventually reports only a timeout. This function substitutes
- * TRANSACTIONAL_ID_AUTHORIZATION_FAILED, which librdkafka passes to the application immediately,
- * along with the error message.
- */
-export function asFinal(rejection: Rejection, { workarounds }: CallContext): Rejection {
-  const isUnsupported = rejection.errorCode === ERRORS.UNSUPPORTED_VERSION.code;
-  if (!isUnsupported || !workarounds.retriesUnsupportedVersion) return rejection;
-  return { ...rejection, errorCode: ERRORS.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.code };
 }

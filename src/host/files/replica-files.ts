@@ -7,7 +7,7 @@ import type { Uuid } from '../../model/ids.ts';
 import { partitionKey, type PartitionId, type PartitionKey } from '../../model/topic-partition.ts';
 import type { Logger } from '../../platform/logger.ts';
 import type { SlabUsage } from '../../storage/memory/slab-pool.ts';
-import { DirectoryFormat, FENCE_FORMAT } from '../../storage/directory-format.ts';
+import { DirectoryFormat } from '../../storage/directory-format.ts';
 import type { HardStateStore } from '../../storage/hard-state.ts';
 import { TombstonedPartitions } from './tombstoned-partitions.ts';
 import type { HostOptions, PartitionSpec } from '../multi-raft-options.ts';
@@ -35,12 +35,8 @@ interface SharedFiles {
   readonly threadJournals: ThreadJournals | undefined;
   readonly logs: ReplicaLogFactory;
   readonly format: DirectoryFormat;
-  /**
-   * Finds the files of partitions that are no longer assigned to this broker. Undefined if the data
-   * directory's format is older than version 2, because the search needs bookkeeping files that old
-   * releases do not update.
-   */
-  readonly leftovers: StrayPartitions | undefined;
+  /** Finds the files of partitions that are no longer assigned to this broker. */
+  readonly leftovers: StrayPartitions;
 }
 
 export class ReplicaFiles {
@@ -51,7 +47,7 @@ export class ReplicaFiles {
   private readonly format: DirectoryFormat;
   private readonly directories: PartitionDirectories;
   private readonly tombstoned: TombstonedPartitions;
-  private readonly leftovers: StrayPartitions | undefined;
+  private readonly leftovers: StrayPartitions;
 
   private constructor(
     options: HostOptions,
@@ -67,7 +63,6 @@ export class ReplicaFiles {
     this.leftovers = leftovers;
     this.tombstoned = new TombstonedPartitions(hardState);
     this.directories = new PartitionDirectories(reserve.priorityDisk, options.data);
-    format.whenExact(() => this.useJournal());
   }
 
   static async open(options: HostOptions, modules: ReplicaFilesModules): Promise<ReplicaFiles> {
@@ -75,22 +70,13 @@ export class ReplicaFiles {
     const format = await DirectoryFormat.open(options.data, { ...modules, disk });
     const home = { directory: options.data, hasBounds: format.isExact };
     const logs = await ReplicaLogFactory.open(options, modules, home);
-    format.prepare(() => logs.journal.keepBounds());
     const threadJournals =
       format.journals.length > 0 ? await ThreadJournals.open(options, modules, format) : undefined;
+    if (!format.isExact) await logs.journal.keepBounds();
+    await format.migrate();
     const hasTakenPart = (key: PartitionKey): boolean => modules.hardState.read(key) !== undefined;
-    const leftovers = format.isExact
-      ? await StrayPartitions.open(options.data, { ...modules, hasTakenPart })
-      : undefined;
+    const leftovers = await StrayPartitions.open(options.data, { ...modules, hasTakenPart });
     return new ReplicaFiles(options, modules, { logs, threadJournals, format, leftovers });
-  }
-
-  /**
-   * Enables the shared journal, if one is configured. Called once no broker in the cluster can be
-   * downgraded to a release that cannot read the journal.
-   */
-  useJournal(): void {
-    if (this.options.journalBytes > 0) this.logs.journal.allow();
   }
 
   /**
@@ -99,15 +85,6 @@ export class ReplicaFiles {
    */
   raiseFormat(version: number): void {
     this.format.raise(version);
-  }
-
-  /** Locks out the releases that would accept fenced brokers. Resolves with false if that failed. */
-  lockFence(): Promise<boolean> {
-    return this.format.raiseNow(FENCE_FORMAT);
-  }
-
-  get hasGaps(): boolean {
-    return this.format.hasGaps;
   }
 
   /** Call this after all logs are closed. */
@@ -178,8 +155,7 @@ export class ReplicaFiles {
     if (mayLackMark && generation === 0) await this.markAgain(spec.id, prepared.generation, logger);
     if (this.isGone(spec)) return undefined;
     if (!isSuccessor && hardState.read(key) !== undefined) await requireLog(disk, directory);
-    const isClosedToOlder = this.format.isExact;
-    const place = { directory, generation, isMetadataPartition, isSuccessor, isClosedToOlder };
+    const place = { directory, generation, isMetadataPartition, isSuccessor };
     await this.threadJournals?.handOver(spec, place, logger);
     return place;
   }
@@ -247,7 +223,6 @@ export class ReplicaFiles {
     here: Readonly<Record<'isKnown' | 'isOpen', (key: PartitionKey) => boolean>>,
     mentionEnd: (topicId: Uuid) => number,
   ): Promise<readonly ReplicaName[]> {
-    if (this.leftovers === undefined) return [];
     const { nodeId } = this.options.self;
     const isKnown = (id: PartitionId): boolean =>
       wanted.has(partitionKey(id)) || here.isKnown(partitionKey(id));

@@ -47,8 +47,6 @@ export class StoredLogs {
   private readonly modules: StoredLogsModules;
   private readonly flush = new FlushScheduler(1);
   private readonly journals: Journal[] = [];
-  /** Whether the directory's format lets recovery detect missing files. */
-  private isExact = false;
 
   constructor(data: string, modules: StoredLogsModules) {
     this.data = data;
@@ -69,7 +67,6 @@ export class StoredLogs {
         return { isExact: false, journals: (await namesIn(disk, `${data}/${THREADS}`)) ?? [] };
       },
     );
-    this.isExact = isExact;
     const homes = journals.map((name) => journalDirectory(data, name));
     let failure: Error | undefined;
     for (const home of [{ directory: data, hasBounds: isExact }, ...homes]) {
@@ -134,7 +131,6 @@ export class StoredLogs {
       logger: SILENT_LOGGER,
       bootstrap: { voters: [], learners: [] },
       settings: SETTINGS,
-      isClosedToOlder: this.isExact,
     });
   }
 }

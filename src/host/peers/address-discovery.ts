@@ -63,7 +63,7 @@ export class AddressDiscovery {
    * address since the peer last connected.
    */
   private readonly reached = new Map<NodeId, Address>();
-  /** The addresses that brokers announce for themselves. Older versions announce none. */
+  /** The addresses that brokers announce for themselves. */
   private readonly announced = new Map<NodeId, readonly Address[]>();
   /** The number of failed probes of each registered address. */
   private readonly failures = new Map<NodeId, number>();

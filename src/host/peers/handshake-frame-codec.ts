@@ -30,8 +30,6 @@ export interface Hello extends PeerIdentity {
   readonly client?: PassedClient;
   // The current version of the sender's data directory. The receiver uses it to detect a directory
   // that was restored from an old copy (start-history.ts).
-  //
-  // The first Flotilla release does not support this field or the ones below.
   readonly start?: StartMark;
   /** When the sender's process started, according to the sender's clock. */
   readonly sinceMs?: number;
@@ -46,8 +44,8 @@ export interface Hello extends PeerIdentity {
    * needs the handshake response, but does not want a lasting connection.
    */
   readonly isIdentityCheck?: true;
-  /** True if the sender can receive a large snapshot in several chunks (snapshot-chunks.ts). */
-  readonly takesPieces?: true;
+  /** True if the sender runs 0.13.0 or an older release. Their hellos do not tell them apart. */
+  readonly isUpTo013?: true;
   /**
    * Set if the sender supports bulk connections. The receiver returns it in `bulkFor` when it dials
    * one, which binds that connection to this one.
@@ -100,7 +98,6 @@ const KIND_TUNNEL_HELLO = 4;
  * instead of giving the client full access.
  */
 const KIND_LOGIN_TUNNEL_HELLO = 5;
-/** A separate kind, so that an older broker cannot take a bulk connection for a new main one. */
 const KIND_BULK_HELLO = 6;
 /**
  * The tags of the optional fields. These fields follow the required ones, and each is encoded as a
@@ -111,16 +108,14 @@ const TAG_SINCE = 2;
 const TAG_SEEN = 3;
 const TAG_IDENTITY_CHECK = 4;
 const TAG_CAUSE = 5;
-/**
- * The tag for the user name from the client's certificate. Older brokers skip this field, which is
- * safe because they do not enforce user permissions.
- */
 const TAG_CERTIFIED_NAME = 6;
+/** Without this tag, 0.13.0 does not split a large snapshot into pieces. */
 const TAG_PIECES = 7;
 const TAG_COMPLETE = 8;
 const TAG_NONCE = 9;
 const TAG_SUCCESSOR = 10;
 const TAG_SENDER = 11;
+const TAG_AFTER_013 = 12;
 /** The latest time that a Date can represent. */
 const DATE_MS_MAX = 8.64e15;
 const ID_BYTES = 16;
@@ -165,7 +160,8 @@ export function encodeHello(opening: Opening): Uint8Array {
     writeMark(writer.bytes(uuidToBytes(hello.seen.formatId)), hello.seen);
   }
   if (hello.isIdentityCheck === true) writer.uint8(TAG_IDENTITY_CHECK).uint16(0);
-  if (hello.takesPieces === true) writer.uint8(TAG_PIECES).uint16(0);
+  writer.uint8(TAG_PIECES).uint16(0);
+  if (hello.isUpTo013 !== true) writer.uint8(TAG_AFTER_013).uint16(0);
   if (hello.nonce !== undefined) {
     writer.uint8(TAG_NONCE).uint16(ID_BYTES).bytes(uuidToBytes(hello.nonce));
   }
@@ -227,7 +223,7 @@ function readCertifiedName(field: ByteReader | undefined): Pick<PassedClient, 'c
 
 function readMore(
   fields: ReadonlyMap<number, ByteReader>,
-): Pick<Hello, 'start' | 'sinceMs' | 'seen' | 'isIdentityCheck' | 'takesPieces' | 'nonce'> {
+): Pick<Hello, 'start' | 'sinceMs' | 'seen' | 'isIdentityCheck' | 'isUpTo013' | 'nonce'> {
   const [start, since, seen, nonce] = [TAG_START, TAG_SINCE, TAG_SEEN, TAG_NONCE].map((tag) =>
     fields.get(tag),
   );
@@ -236,7 +232,7 @@ function readMore(
     ...(since === undefined ? {} : { sinceMs: readTime(since) }),
     ...(seen === undefined ? {} : { seen: { formatId: readUuid(seen), ...readMark(seen) } }),
     ...(fields.has(TAG_IDENTITY_CHECK) ? { isIdentityCheck: true } : {}),
-    ...(fields.has(TAG_PIECES) ? { takesPieces: true } : {}),
+    ...(fields.has(TAG_AFTER_013) ? {} : { isUpTo013: true }),
     ...(nonce === undefined ? {} : { nonce: readUuid(nonce) }),
   };
 }

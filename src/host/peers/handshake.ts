@@ -63,6 +63,8 @@ export interface HandshakeModules {
   readonly isRemoved: (peer: NodeId) => boolean;
   /** False while the cluster has a fenced broker that is not replaced yet. */
   readonly isComplete: () => boolean;
+  /** True if the broker's last registration is from a release before 0.13.0. */
+  readonly wasOld?: (peer: NodeId) => boolean;
   /** Describes the broker that has taken over a removed broker's address. */
   readonly successorOf?: (peer: NodeId) => string | undefined;
   /**
@@ -400,6 +402,10 @@ async function refusalFor(
   }
   const uncertified = certificateFault(modules, hello, connection);
   if (uncertified !== undefined) return { reason: uncertified };
+  if (hello.isUpTo013 && modules.wasOld?.(hello.nodeId)) {
+    const reason = `broker ${hello.nodeId} runs a release before 0.13.0, which cannot run alongside that of broker ${modules.self.nodeId}; stop it, upgrade it and start it again`;
+    return { reason };
+  }
   const fault = faultOf(modules, hello, expected);
   if (fault !== undefined) {
     // If the peer's data directory is not the one known for its node id, there are two possible

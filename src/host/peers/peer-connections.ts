@@ -131,6 +131,8 @@ export class PeerConnections {
   private readonly shownRefusals = new Set<string>();
   /** The broker sets this. */
   hasCurrentMetadata = (): boolean => false;
+  /** See `HandshakeModules`. The broker sets this. */
+  wasOld: (peer: NodeId) => boolean = () => false;
 
   constructor(options: PeerConnectionsOptions, modules: PeerConnectionsModules) {
     this.options = options;
@@ -168,6 +170,7 @@ export class PeerConnections {
       isRemoved: (peer) => this.removed.has(peer),
       isComplete: () => this.removal.isComplete(),
       successorOf: (peer) => this.removal.successorOf(peer),
+      wasOld: (peer) => this.wasOld(peer),
       hosts: () => this.discovery.hosts(),
       linkOf: (peer) => this.links.get(peer),
       unknownPeers: this.unknownPeers,

@@ -109,7 +109,7 @@ const UNCONFIRMED_SHARE = 0.5;
  * frame. It sends one at least every second interval.
  */
 const DELAYED_HEARTBEATS_MIN = 4;
-/** Older versions may send no heartbeat frames while they are busy, so a delay must have an end. */
+/** A peer that sends no heartbeat frames for this long no longer counts as delayed. */
 const DELAYED_HEARTBEATS_MAX = 150;
 const NO_PIECE: Piece = { kind: 'piece', bytes: new Uint8Array(0), isLast: true };
 
@@ -464,16 +464,12 @@ export class PeerLink {
     return undefined;
   }
 
-  /**
-   * Whether the item is a large snapshot that must be split into pieces. A peer running an older
-   * version does not support pieces and gets the snapshot in one frame, if it fits.
-   */
+  /** Whether the item is a large snapshot that must be split into pieces. */
   private isForPieces(item: PeerItem): boolean {
     return (
       item.kind === 'raft' &&
       item.message.kind === 'install-snapshot' &&
-      item.message.state.length > this.joinedBytesMax &&
-      this.peerHello?.takesPieces === true
+      item.message.state.length > this.joinedBytesMax
     );
   }
 

@@ -26,15 +26,13 @@ differences in behavior.
 const NOTES = `
 ## Notes
 
-- The APIs for the new consumer protocol and share groups (68, 69, 76 to 79, and 90 to 92) are advertised only after an
-  [upgrade](../operate/upgrade.md) has been finalized.
 - A share session ends when its connection closes, and its records are redelivered immediately. A ShareFetch that carries
   acknowledgements returns as soon as they are stored, without waiting for records.
 - Only record batch format v2 is supported. Older message sets are rejected with UNSUPPORTED_FOR_MESSAGE_FORMAT.
 - An int64 field may have any value, but values beyond ±(2^53 - 1) are clamped to that range. A larger committed offset is
   therefore stored as 2^53 - 1.
 - Tools derive the broker's version from the \`metadata.version\` feature, so ApiVersions 3 and later report the level of
-  Kafka 4.0, or of 3.9 until an upgrade has been finalized.
+  Kafka 4.0.
 - The same requests work [over WebSocket](../reference/websocket-protocol.md#the-subprotocol-kafka), even on a broker without a
   \`kafka.port\`.
 

@@ -3,10 +3,6 @@
  * The file is stored next to the journal directory, and records the range of journal writes that
  * must exist.
  *
- * An older Flotilla version would write to the journal without updating this file. So the file is
- * used only after the data directory has been upgraded to a format that older versions cannot open
- * (directory-format.ts).
- *
  * The order of updates matters. A new journal file is added to the range after its first write is
  * durable, and before that write is acknowledged. An old journal file is removed from the range
  * before it is deleted.

@@ -228,11 +228,7 @@ export class JournalFiles {
     this.removeUnused();
   }
 
-  /**
-   * Starts recording in the `journal-files` file which journal files must exist. Call this only
-   * once a downgrade is impossible. An older release would not update the file, so a later restart
-   * could not rely on it.
-   */
+  /** Starts recording in the `journal-files` file which journal files must exist. */
   async keepBounds(): Promise<void> {
     const { disk, directory } = this.options;
     const data = directory.slice(0, directory.lastIndexOf('/'));

@@ -47,15 +47,12 @@ export interface JournalOptions {
   readonly directory: string;
   /**
    * True if recovery should check for missing journal files, using the `journal-files` file
-   * (bounds-file.ts).
-   *
-   * Must be false while an older release could still open this data directory, because that release
-   * would not keep the file up to date.
+   * (bounds-file.ts). A directory of format 1 has none.
    */
   readonly hasBounds?: boolean;
   /**
    * The size at which a journal file is full. The partition logs then write its entries to their
-   * own segment files.
+   * own segment files. With 0, the journal takes no writes.
    */
   readonly fileBytes: number;
 }
@@ -123,7 +120,6 @@ export class Journal implements JournalLink {
   private readonly settles: SettleQueue;
   private waiting: JournalWrite[] = [];
   private writing: Promise<void> | undefined;
-  private isAllowed = false;
   /** For how many more writes the disk counts as fast. */
   private fastWritesLeft = 0;
   private timer: Timer | undefined;
@@ -176,16 +172,8 @@ export class Journal implements JournalLink {
     return this.files.keepBounds();
   }
 
-  /**
-   * Enables writes to the journal. Older broker versions cannot read the journal, so call this only
-   * when a downgrade to those versions is no longer possible.
-   */
-  allow(): void {
-    this.isAllowed = true;
-  }
-
   get takesMore(): boolean {
-    return this.isAllowed && !this.files.hasFailedFile && this.files.count <= FILES_MAX;
+    return this.options.fileBytes > 0 && !this.files.hasFailedFile && this.files.count <= FILES_MAX;
   }
 
   get appendBytesMax(): number {

@@ -71,12 +71,7 @@ export interface RecoveredDirectory {
    * begin before the log start.
    */
   readonly outline: LogOutline;
-  /**
-   * Keeps the name of the newest segment in a file, so that recovery can detect the loss of that
-   * segment. Undefined as long as the broker can be downgraded to an older release, which would not
-   * keep the file up to date.
-   */
-  readonly newest: NewestSegment | undefined;
+  readonly newest: NewestSegment;
 }
 
 export async function recoverDirectory(options: RecoveryOptions): Promise<RecoveredDirectory> {
@@ -84,7 +79,7 @@ export async function recoverDirectory(options: RecoveryOptions): Promise<Recove
   await finishIntents(options);
   const names = await listOrMakeDirectory(disk, directory);
   const segmentNames = segmentNamesOf(directory, names);
-  const newest = options.isClosedToOlder === true ? newestSegmentIn(names) : undefined;
+  const newest = newestSegmentIn(names);
   if (newest !== undefined && !segmentNames.includes(newest)) {
     throw new LogDamage(`${directory} has lost its newest segment, ${newest}${LOG_SUFFIX}`);
   }
@@ -113,10 +108,9 @@ export async function recoverDirectory(options: RecoveryOptions): Promise<Recove
   }
   chain.check();
   const { segments, outline } = chain;
-  const naming =
-    options.isClosedToOlder === true ? new NewestSegment(disk, directory, names) : undefined;
+  const naming = new NewestSegment(disk, directory, names);
   if (newest !== undefined) {
-    await naming?.replace(segments.some(({ name }) => name === newest) ? newest : undefined);
+    await naming.replace(segments.some(({ name }) => name === newest) ? newest : undefined);
   }
   for (const leftover of chain.leftovers) await removeLeftovers(options, leftover);
   await reopen(options, names, segments);

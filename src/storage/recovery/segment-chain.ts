@@ -38,11 +38,6 @@ export interface RecoveryOptions {
   readonly identity: Uint8Array;
   readonly bootstrap: Configuration;
   readonly indexIntervalBytes: number;
-  /**
-   * True if older broker versions can no longer open this data directory. The log may then write
-   * files that those versions would misread, such as the `newest-*` marker file.
-   */
-  readonly isClosedToOlder?: boolean;
   /** The log's entries in the journal. They are discarded when the log is reset. */
   readonly journaled?: JournalMember | undefined;
 }

@@ -6,9 +6,6 @@
  * After any crash, the marker must point to a segment that exists and is not empty. So the marker
  * is renamed for a new segment after the segment's first write is durable, but before that write is
  * acknowledged. Before a segment is deleted, a marker that points to it is renamed or removed.
- *
- * Older releases would not update the marker. It is therefore used only in data directories whose
- * format is too new for those releases to open.
  */
 import type { Disk } from '../../platform/disk.ts';
 import type { Logger } from '../../platform/logger.ts';

@@ -130,12 +130,7 @@ export class SegmentFiles {
   private rollMs = 0;
   private freeBytes: number | undefined;
 
-  /**
-   * Keeps the name of the newest segment in a separate file. This field is undefined as long as the
-   * broker can still be downgraded to an older release, because that release would not keep the
-   * file up to date.
-   */
-  private readonly newest: NewestSegment | undefined;
+  private readonly newest: NewestSegment;
   private readonly options: SegmentFilesOptions;
   private readonly modules: SegmentFilesModules;
 
@@ -144,7 +139,7 @@ export class SegmentFiles {
       readonly segments: Segment[];
       readonly outline: LogOutline;
       readonly start: LogStart;
-      readonly newest: NewestSegment | undefined;
+      readonly newest: NewestSegment;
     },
     options: SegmentFilesOptions,
     modules: SegmentFilesModules,
@@ -391,7 +386,7 @@ export class SegmentFiles {
     const syncedMs = clock.monotonic();
     if (this.isNameNew) await this.modules.disk.syncDirectory(this.options.directory);
     this.isNameNew = false;
-    if (this.newest?.isNamed(segment.name) === false) {
+    if (!this.newest.isNamed(segment.name)) {
       await this.newest.nameIfPossible(segment.name, this.modules.logger);
     }
     if (segment.bytes === 0) {
@@ -433,7 +428,7 @@ export class SegmentFiles {
       const last = this.segments.at(-1);
       if (last === undefined || isBefore(last.start, to)) break;
       this.segments.pop();
-      if (this.newest?.mayName(last.name) === true) {
+      if (this.newest.mayName(last.name)) {
         await this.newest.replace(this.segments.at(-1)?.name);
       }
       await this.removeSegment(last);
@@ -506,7 +501,7 @@ export class SegmentFiles {
       const first = this.segments[0]!;
       if (!first.spansAnOffset || !isAtOrBefore(first.end, this.base)) break;
       this.segments.shift();
-      if (this.newest?.mayName(first.name) === true) await this.newest.replace(undefined);
+      if (this.newest.mayName(first.name)) await this.newest.replace(undefined);
       await this.removeSegment(first);
     }
     const from = this.segments[0]?.start ?? this.base;
@@ -539,7 +534,7 @@ export class SegmentFiles {
     // file during the reset. A new file with the same name would then be read through that stale
     // handle.
     await handles.forgetDirectory(directory);
-    this.newest?.forget();
+    this.newest.forget();
     this.segments = [];
     this.indexes.forgetAll();
     this.outline = new LogOutline(start.base);
@@ -606,7 +601,7 @@ export class SegmentFiles {
    */
   concernsAppends(sources: readonly SwapSource[]): boolean {
     return sources.some(
-      ({ segment }) => segment === this.segments.at(-1) || this.newest?.mayName(segment.name),
+      ({ segment }) => segment === this.segments.at(-1) || this.newest.mayName(segment.name),
     );
   }
 
@@ -625,7 +620,7 @@ export class SegmentFiles {
     if (at < 0 || !isAsBefore) return false;
     const { name, bytes } = segment;
     const others = sources.slice(1).map((source) => source.segment.name);
-    if (others.some((other) => this.newest?.mayName(other))) await this.newest?.replace(name);
+    if (others.some((other) => this.newest.mayName(other))) await this.newest.replace(name);
     const swap = { name, bytes, crc, others };
     try {
       await replaceFile(disk, directory, SWAP, encodeSwap(identity, swap));

@@ -1,4 +1,4 @@
-// Goal: `group dead-letters` and its alias `parked` list a consumer group's dead letters, and retry
+// Goal: `group dead-letters` can list a consumer group's dead letters, and retry
 // or delete only the ones that the user selects. queue.test.ts covers share groups.
 // Method: runs the built CLI and a consumer against a test cluster.
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
@@ -21,49 +21,6 @@ async function run(words: string): Promise<string[]> {
   return `${stdout.toString()}${stderr}`.split('\n').slice(0, -1);
 }
 
-it("the CLI lists, retries and deletes a consumer's dead-letter records", async () => {
-  const kafka = cluster.kafka({ logLevel: 0 });
-  await using producer = kafka.producer();
-  await producer.connect();
-  const messages = ['ann', 'bob', 'cem'].map((key) => ({ key, value: 'tea' }));
-  await producer.send({ topic: 'orders', messages });
-  let isOpen = false;
-  const handled: string[] = [];
-  await using consumer = kafka.consumer({ groupId: 'kitchen' });
-  await consumer.connect();
-  await consumer.subscribe({ topics: ['orders'], fromBeginning: true });
-  await consumer.run({
-    retryLater: { delays: [10], parkIn: 'orders.parked' },
-    eachMessage: async ({ message }) => {
-      if (!isOpen) throw new Error('The kitchen is closed.');
-      handled.push(String(message.key));
-    },
-  });
-  await eventually(async () => {
-    const lines = await run('parked list orders.parked');
-    expect(lines.toSorted().slice(0, 3)).toEqual([
-      expect.stringMatching(/^RECORD +PARKED +FAILURES +KEY +RETRY-IN +REASON$/),
-      expect.stringMatching(
-        /^orders\/0\/0 +\S+ +2 +ann +kitchen\.retry\.0ms +The kitchen is closed\.$/,
-      ),
-      expect.stringMatching(/^orders\/0\/1 /),
-    ]);
-    expect(lines).toHaveLength(4);
-  });
-  isOpen = true;
-  expect((await run('parked retry orders.parked')).join()).toContain('No records were specified');
-  expect((await run('parked retry orders.parked orders/0/7')).join()).toContain('has no parked');
-  expect(await run('parked delete orders.parked orders/0/1')).toEqual([
-    'Deleted 1 record of orders.parked.',
-  ]);
-  expect((await run('parked retry orders.parked --all')).join()).toContain('--group kitchen');
-  expect(await run('parked retry orders.parked --all --group kitchen')).toEqual([
-    'Retried 2 records of orders.parked.',
-  ]);
-  await eventually(() => expect(handled.toSorted()).toEqual(['ann', 'cem']));
-  expect(await run('parked list orders.parked')).toHaveLength(1);
-});
-
 /** Starts a group whose handler fails until `repair` is called, and waits for its dead letters. */
 async function failingGroup(groupId: string, topic: string, parkIn = `${groupId}.parked`) {
   let isRepaired = false;
@@ -79,7 +36,7 @@ async function failingGroup(groupId: string, topic: string, parkIn = `${groupId}
       handled.push(String(message.value));
     },
   });
-  await eventually(async () => expect(await run(`parked list ${parkIn}`)).toHaveLength(4));
+  await eventually(async () => expect(await run(`group dead-letters list ${groupId} --topic ${parkIn}`)).toHaveLength(4));
   return { consumer, handled, repair: () => (isRepaired = true) };
 }
 
@@ -95,9 +52,6 @@ it('"group dead-letters" lists, shows, retries and deletes those of a consumer g
     attempts: 2,
     record: { topic: 'bills', offset: 1, value: 'b' },
   });
-  expect(JSON.parse((await run('parked list payer.parked --format json')).join(''))).toContainEqual(
-    expect.objectContaining({ record: 'bills/0/0', failures: 2, retryIn: 'payer.retry.0ms' }),
-  );
   repair();
   expect((await letters('retry payer --all --dry-run')).at(-1)).toContain('this is a dry run');
   expect((await run('group explain payer')).join()).toContain('3 dead letters in payer.parked');
@@ -126,7 +80,7 @@ it('"group dead-letters" touches only the named group in a topic that parkIn cho
   await eventually(() => expect(handled.toSorted()).toEqual(['a', 'b', 'c']));
 });
 
-it('"parked" serves a consumer that reads the dead letters of a queue', async () => {
+it('"group dead-letters" serves a consumer that reads the dead letters of a queue', async () => {
   await using producer = cluster.kafka().producer();
   await producer.connect();
   const headers = { [DEAD_LETTER_HEADERS.group]: 'mailer' };
@@ -135,8 +89,8 @@ it('"parked" serves a consumer that reads the dead letters of a queue', async ()
     messages: ['a', 'b', 'c'].map((value) => ({ value, headers })),
   });
   await failingGroup('auditor', 'dlq');
-  await run('parked delete auditor.parked --all');
-  expect(await run('parked list auditor.parked --json')).toEqual(['[]']);
+  await run('group dead-letters delete auditor --all');
+  expect(await run('group dead-letters list auditor --json')).toEqual(['[]']);
 });
 
 it('"group explain" does not count the dead letters that are gone', async () => {

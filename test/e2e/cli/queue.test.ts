@@ -39,9 +39,6 @@ it('the CLI shows which share group member holds which records, and lists, shows
   });
   expect(await run('group describe mailer')).toMatch(/^mails\/0 +0 +acquired +1 +\S{20}/m);
   expect(await run('group dead-letters show mailer mails/0/1')).toContain('Value:     bad?[2J\n');
-  expect(await run('parked list dlq.mailer')).toMatch(
-    /^Error: .*\n.* group dead-letters list mailer --topic dlq\.mailer\n$/,
-  );
   isRepaired = true;
   expect(await run('group dead-letters retry mailer')).toContain('No records were specified');
   expect(await run('group dead-letters retry mailer --all --append-to-source --dry-run')).toContain(

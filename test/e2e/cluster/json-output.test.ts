@@ -49,9 +49,6 @@ const RUN = `
   group dead-letters list billing
   group dead-letters retry billing --all
   group dead-letters delete billing --all --dry-run
-  parked list billing.parked
-  parked retry billing.parked --all
-  parked delete billing.parked --all
   group delete billing
   leaders events
   raft describe events/0

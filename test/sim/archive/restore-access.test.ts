@@ -1,6 +1,6 @@
 // Goal: a restore reports the users and ACLs that it adds, and a repeated one brings back nobody.
 // Method: one simulated cluster writes an archive, and another one restores it.
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import * as operations from '../../../src/broker/admin-operation-registry.ts';
 import { ACL_KIND, aclEntry } from '../../../src/broker/access-control/acl/acl-entries.ts';
 import { restoreAccess } from '../../../src/cli/restore/restore-entries.ts';
@@ -77,12 +77,6 @@ test('a restore that was interrupted after its last topic still adds the ACLs', 
     await expectEveToStayRemoved(world);
   }));
 
-test('a restore into older brokers is not repeated either', () =>
-  inNewCluster(['a'], async (world) => {
-    await world.restore({}, failing(world, 'mark-access-restore', 'INVALID_REQUEST'));
-    await expectEveToStayRemoved(world);
-  }));
-
 test('users are restored after every topic was restored with --topic', () =>
   inNewCluster(['a', 'b'], async (world) => {
     for (const topic of ['a', 'b']) await world.restore({ topic });
@@ -93,7 +87,10 @@ test('users are restored after every topic was restored with --topic', () =>
 
 test('--topic does not reopen a restore that an older version has finished', () =>
   inNewCluster(['a'], async (world) => {
-    await world.restore({}, failing(world, 'mark-access-restore', 'INVALID_REQUEST'));
+    // An older version records no stage.
+    const mark = vi.spyOn(operations.markAccessRestore, 'execute').mockResolvedValue(0);
+    await world.restore();
+    mark.mockRestore();
     await world.restore({ topic: 'a', as: 'copy' });
     await expectEveToStayRemoved(world);
   }));

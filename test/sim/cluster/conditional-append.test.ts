@@ -2,8 +2,6 @@
 // Method: simulated brokers, with requests sent to the leader and forwarded by the other brokers.
 import { expect, test } from 'vitest';
 import type { BrokerApi } from '../../../src/api/broker-api.ts';
-import { finalizeUpgrade } from '../../../src/broker/admin-operation-registry.ts';
-import { CONDITIONAL_APPEND_LEVEL } from '../../../src/metadata/metadata-feature-level.ts';
 import { batchOf, inWorld, pause, readAll } from '../../support/sim-broker.ts';
 
 const TOPIC = { name: 'orders', partitionCount: 1, configs: {}, validateOnly: false };
@@ -31,15 +29,4 @@ test('if several conditional appends expect the same log end offset concurrently
       written: 'no',
     });
     expect(await readAll(cluster.broker(1), 'orders')).toEqual(['0', '1', '2', '3']);
-  }));
-
-test('a conditional append is rejected until the cluster is upgraded to a metadata level that supports it', () =>
-  inWorld({ brokers: 1, metadataLevel: CONDITIONAL_APPEND_LEVEL - 1 }, async ({ cluster }) => {
-    const broker = cluster.broker(1);
-    await broker.createTopic({ ...TOPIC, replicationFactor: 1 });
-    await expect(appendAt(broker, 0, 'early')).rejects.toMatchObject({
-      errorName: 'UNSUPPORTED_VERSION',
-    });
-    await broker.ask(finalizeUpgrade, { isAutomatic: false });
-    expect(await appendAt(broker, 0, 'first')).toMatchObject({ baseOffset: 0 });
   }));

@@ -1,16 +1,16 @@
 // Goal: until all founders have registered, a request for a feature that has a metadata level waits
 // or gets a retriable error that names the missing broker. Only a real upgrade gives a final one.
 // Method: two of three new brokers run in the simulator, and the third starts later.
-import { describe, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import * as operations from '../../../src/broker/admin-operation-registry.ts';
 import type { BrokerNode } from '../../../src/broker/broker-node.ts';
 import { readUpgradeState } from '../../../src/cli/rolling-upgrade-progress.ts';
+import { BASE_LEVEL } from '../../../src/metadata/metadata-feature-level.ts';
 import { nodeId } from '../../../src/model/ids.ts';
 import { RawKafkaClient } from '../../../src/sim/raw-kafka-client.ts';
 import { SimCluster } from '../../../src/sim/sim-cluster.ts';
 import { KAFKA_PORT } from '../../../src/sim/simulated-client-listeners.ts';
 import { Simulation } from '../../../src/sim/simulation.ts';
-import { nameOf } from '../../support/kafka-gateway-world.ts';
 import { settle } from '../../support/settle.ts';
 import { batchOf, pause, type World } from '../../support/sim-broker.ts';
 import { clientIn } from '../../support/sim-clients.ts';
@@ -26,7 +26,7 @@ function withoutThird(
 ): Promise<void> {
   const simulation = new Simulation({ seed: 1, settle });
   // With fewer replicas than brokers, no internal topic has to wait for the third one.
-  const settings = { 'default.replication.factor': 2, 'offsets.topic.replication.factor': 2 };
+  const settings = { 'default.replication.factor': 2, 'offsets.topic.replication.factor': 2, 'transaction.state.log.replication.factor': 2 };
   const cluster = new SimCluster(simulation, {
     brokers: 3,
     hasGateways: true,
@@ -53,7 +53,9 @@ async function kafkaClient({ simulation }: World, host = 'broker-1'): Promise<Ra
   return new RawKafkaClient(await simulation.network.node('client').connect(address));
 }
 
-const FEATURES: Record<string, (node: BrokerNode) => Promise<unknown>> = {
+type Uses = Record<string, (node: BrokerNode) => Promise<unknown>>;
+
+const AT_ONCE: Uses = {
   'a compacted topic': ({ broker }) => broker.createTopic({ name: 'table', configs: COMPACT }),
   'a new cleanup policy': ({ broker }) => broker.alterTopicConfig(topic, COMPACT),
   'a transaction': ({ broker }) =>
@@ -66,6 +68,14 @@ const FEATURES: Record<string, (node: BrokerNode) => Promise<unknown>> = {
     }),
   'a quota': ({ broker }) =>
     broker.ask(operations.changeQuotas, [{ user: 'ada', limits: { producer_byte_rate: 1000 } }]),
+  'a conditional append': ({ broker }) => {
+    const request = { topic, partition: 0, acks: -1, timeoutMs: 5000 } as const;
+    return broker.produce({ ...request, records: batchOf('a'), ifEndOffset: 0 });
+  },
+  'a stream': ({ streams }) => streams.create({ name: 'chat', contentType: 'text/plain' }),
+};
+
+const ONCE_FORMED: Uses = {
   'a partition move': ({ broker }) =>
     broker.ask(operations.movePartitions, {
       moves: [{ topic, partition: 0, replicas: [1] }],
@@ -80,16 +90,17 @@ const FEATURES: Record<string, (node: BrokerNode) => Promise<unknown>> = {
       time: { delayMs: 1000 },
       messages: [],
     }),
-  'a conditional append': ({ broker }) => {
-    const request = { topic, partition: 0, acks: -1, timeoutMs: 5000 } as const;
-    return broker.produce({ ...request, records: batchOf('a'), ifEndOffset: 0 });
-  },
   'finalizing an upgrade': ({ broker }) =>
     broker.ask(operations.finalizeUpgrade, { isAutomatic: false }),
 };
 
-describe.each(Object.entries(FEATURES))('%s', (_, use) => {
-  test('is retriable at every broker until the last founder has registered', () =>
+test.each(Object.entries(AT_ONCE))('%s works without the last founder', (_, use) =>
+  withoutThird({}, async ({ cluster }) => {
+    await expect(use(cluster.node(1)).then(() => 'done')).resolves.toBe('done');
+  }),
+);
+
+test.each(Object.entries(ONCE_FORMED))('%s is retriable at every broker until the last founder has registered', (_, use) =>
     withoutThird({}, async (world) => {
       for (const node of world.cluster.nodes) {
         await expect(use(node)).rejects.toMatchObject({
@@ -101,75 +112,12 @@ describe.each(Object.entries(FEATURES))('%s', (_, use) => {
       await use(world.cluster.node(1));
     }));
 
-  test('is refused for good in a cluster that an older release created', () =>
-    withoutThird({ metadataLevel: 0 }, async ({ cluster }) => {
-      const error: unknown = await use(cluster.node(1)).catch((thrown: unknown) => thrown);
-      expect(error).toMatchObject({ message: expect.stringContaining('upgrade') });
-      expect(error).not.toMatchObject({ retriable: true });
-    }));
-});
-
-test.each([
-  ['unavailable', {}, MISSING],
-  ['disabled', { metadataLevel: 0 }, 'upgrade --finalize'],
-])('streams are %s with %o', (reason, options, says) =>
-  withoutThird(options, async ({ cluster }) => {
-    const created = cluster.node(1).streams.create({ name: 'chat', contentType: 'text/plain' });
-    await expect(created).rejects.toMatchObject({
-      failure: { reason },
-      message: expect.stringContaining(says),
-    });
-  }),
-);
-
-test('Kafka clients get the final API versions, and codes that they retry', () =>
-  withoutThird({}, async (world) => {
-    const client = await kafkaClient(world);
-    const software = { clientSoftwareName: 'test', clientSoftwareVersion: '1' };
-    const versions = await client.ask('ApiVersions', 4, software);
-    const found = await client.ask('FindCoordinator', 3, { key: 't', keyType: 1 });
-    expect(nameOf(found)).toBe('COORDINATOR_NOT_AVAILABLE');
-    expect(found.errorMessage).toContain(MISSING);
-    const init = { transactionalId: 't', transactionTimeoutMs: 10_000 };
-    expect(nameOf(await client.ask('InitProducerId', 1, init))).toBe('COORDINATOR_NOT_AVAILABLE');
-
-    await client.ask('FindCoordinator', 3, { key: 'g', keyType: 0 });
-    await pause(world.simulation, 2000);
-    const { host } = await client.ask('FindCoordinator', 3, { key: 'g', keyType: 0 });
-    const coordinator = await kafkaClient(world, host);
-    const join = {
-      groupId: 'g',
-      memberId: 'a',
-      memberEpoch: 0,
-      rebalanceTimeoutMs: 10_000,
-      subscribedTopicNames: [topic],
-      topicPartitions: [],
-    };
-    for (const api of ['ConsumerGroupHeartbeat', 'ShareGroupHeartbeat'] as const) {
-      const response = await coordinator.ask(api, 1, join);
-      expect(nameOf(response)).toBe('COORDINATOR_NOT_AVAILABLE');
-      expect(response.errorMessage).toContain(MISSING);
-    }
+test('a cluster that an older release created gets the base level without its absent broker', () =>
+  withoutThird({ metadataLevel: 0 }, async (world) => {
+    const levels = () => world.cluster.nodes.map((node) => node.memberParts.metadata.image.level);
+    expect(levels()).toEqual([BASE_LEVEL, BASE_LEVEL]);
     await startThird(world);
-    expect(await client.ask('ApiVersions', 4, software)).toEqual(versions);
-  }));
-
-test('CreateTopics waits for the last founder until its timeout', () =>
-  withoutThird({}, async (world) => {
-    const client = await kafkaClient(world);
-    const create = async (timeoutMs: number) => {
-      const configs = [{ name: 'cleanup.policy', value: 'compact' }];
-      const topics = [
-        { name: 'table', numPartitions: 1, replicationFactor: 2, assignments: [], configs },
-      ];
-      const request = { topics, timeoutMs, validateOnly: false };
-      return (await client.ask('CreateTopics', 5, request)).topics[0]!;
-    };
-    const refused = await create(1000);
-    expect(nameOf(refused)).toBe('NOT_CONTROLLER');
-    expect(refused.errorMessage).toContain(MISSING);
-    const [created] = await Promise.all([create(30_000), startThird(world)]);
-    expect(nameOf(created)).toBe('ok');
+    expect(levels()).toEqual([BASE_LEVEL, BASE_LEVEL, BASE_LEVEL]);
   }));
 
 test('a consumer that starts early keeps the new protocol, and a share consumer joins', async () => {

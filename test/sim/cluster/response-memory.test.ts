@@ -97,12 +97,13 @@ test.each(SEEDS)(
       const { simulation, cluster } = world;
       const broker = cluster.broker(1);
       const random = new SimRandom(seed, 'readers');
-      let usedBytes = (): number | undefined => undefined;
+      const memory = new TinyMemories({ isDiskFailing: false }).open(simulation, PLACE.host);
+      const usedBytes = (): number => memory.responses.usedBytes;
       const clock = simulation.clock(PLACE.host);
       const sessions = new KafkaSessions(
         {
           autoCreatesTopics: false,
-          memory: new TinyMemories({ isDiskFailing: false }).open(simulation, PLACE.host),
+          memory,
           drainMs: 1000,
           limits: LIMITS,
         },
@@ -110,12 +111,7 @@ test.each(SEEDS)(
           broker,
           logger: SILENT,
           clock,
-          meter: {
-            ...noMeter,
-            gauge: (name, _help, _labels, read) => {
-              if (name === 'flotilla_kafka_answer_bytes') usedBytes = () => read()[0]?.value;
-            },
-          },
+          meter: noMeter,
         },
       );
       await startKafkaGateway(PLACE, { network: simulation.network.node(PLACE.host), sessions });

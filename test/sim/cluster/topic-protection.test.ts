@@ -3,12 +3,10 @@
 // Method: simulated brokers, and the controller alone for clusters of mixed versions.
 import { expect, test } from 'vitest';
 import { deleteRecords } from '../../../src/broker/admin-operation-registry.ts';
-import { PROTECTION_LEVEL } from '../../../src/metadata/metadata-feature-level.ts';
-import { withBrokersProtection } from '../../../src/metadata/topic-protection.ts';
 import { withArchive } from '../../support/archive-world.ts';
 import { atGateway, JOBS, nameOf } from '../../support/kafka-gateway-world.ts';
 import { batchOf, inWorld, pause, readAll } from '../../support/sim-broker.ts';
-import { brokerOf, contextOf, idOf, Metadata } from '../../unit/metadata/samples.ts';
+import { idOf, Metadata } from '../../unit/metadata/samples.ts';
 
 const NAME = 'delete.topic.enable';
 const PROTECTED = { [NAME]: 'false' };
@@ -152,32 +150,3 @@ test('a refusal uploads nothing, and a trimmed topic is restored with its protec
     expect(await world.offset('copy', 'earliest')).toBe(2);
     await expect(broker.deleteTopic('copy')).rejects.toThrow('is protected');
   }));
-
-test('a topic cannot have the config while the cluster can roll back to a version that does not know it', () =>
-  inWorld({ brokers: 3, metadataLevel: PROTECTION_LEVEL - 1 }, async ({ cluster }) => {
-    const broker = cluster.broker(1);
-    const tooEarly = { errorName: 'INVALID_CONFIG', message: expect.stringContaining('finalize') };
-    await expect(broker.createTopic({ name: 'orders', configs: PROTECTED })).rejects.toMatchObject(
-      tooEarly,
-    );
-    await broker.createTopic({ name: 'orders' });
-    await expect(broker.alterTopicConfig('orders', PROTECTED)).rejects.toMatchObject(tooEarly);
-    await expect(broker.alterTopicConfig('orders', LIFTED)).rejects.toMatchObject(tooEarly);
-    await broker.alterTopicConfig('orders', { [NAME]: null });
-  }));
-
-test("while an older broker remains, the brokers' setting is not described, and the refusal names that broker", () => {
-  const metadata = new Metadata(0);
-  const register = (id: number, level: number) =>
-    metadata.handle({ kind: 'register-broker', broker: { ...brokerOf(id), level } });
-  for (const id of [1, 2, 3]) register(id, id === 2 ? PROTECTION_LEVEL - 1 : PROTECTION_LEVEL);
-  metadata.context = contextOf({ [NAME]: false });
-  metadata.handle({ kind: 'create-topic', name: 'orders', topicId: idOf(1) });
-  const described = () => withBrokersProtection([], metadata.image, metadata.context.config);
-  const remove = () => metadata.handle({ kind: 'delete-topic', name: 'orders' });
-  expect(described()).toEqual([]);
-  expect(remove).toThrow(/older version \(2\) ignore/);
-  register(2, PROTECTION_LEVEL);
-  expect(described()).toMatchObject([{ name: NAME, value: 'false' }]);
-  expect(remove).toThrow(/false\. To delete it, first run/);
-});

@@ -1,15 +1,9 @@
 // Goal: a recovery that rests on a wrong guess is refused or contained, and the recovered cluster
 // skips nothing. Method: simulated brokers and an operator, with one fixed mistake in each test.
 import { expect, test } from 'vitest';
-import { DATA_DIRECTORY, hostOf } from '../../../src/sim/sim-cluster.ts';
-import {
-  encodeMeta,
-  META_PROPERTIES,
-  readMetaProperties,
-} from '../../../src/storage/meta-properties.ts';
+import { hostOf } from '../../../src/sim/sim-cluster.ts';
 import { withArchive, type ArchiveWorld } from '../../support/archive-world.ts';
 import { BrokerClient, Operator } from '../../support/operator.ts';
-import { replaceFile } from '../../../src/storage/disk/checksummed-binary-file.ts';
 
 const settings = { 'raft.tick.ms': 100, 'raft.heartbeat.ms': 300 };
 
@@ -117,19 +111,4 @@ test('an interrupted recovery is reported until it has finished by itself', () =
     expect(commands!.join('')).toBe('');
     await world.sleep(5000);
     expect((await world.broker.clusterHealth()).commands![0]).toContain('broker replace');
-  }));
-
-test('a recovery during an upgrade locks out the releases that would ignore its fence', () =>
-  withArchive({ brokers: 3, settings, metadataLevel: 9 }, async (world) => {
-    const { cluster } = world;
-    const disk = world.simulation.disk(hostOf(3));
-    await world.create('orders');
-    await world.sleep(1000);
-    for (const id of [1, 2, 3]) await cluster.stopBroker(id);
-    const meta = { ...(await readMetaProperties(disk, DATA_DIRECTORY)), formatVersion: 5 };
-    await replaceFile(disk, DATA_DIRECTORY, META_PROPERTIES, encodeMeta(meta));
-    await cluster.startBroker(3);
-    await world.sleep(5000);
-    await new Operator(world, []).recover(3, 1);
-    expect((await readMetaProperties(disk, DATA_DIRECTORY)).formatVersion).toBe(6);
   }));

@@ -9,7 +9,6 @@ import type {
   ConsumerHeartbeatRequest,
   ConsumerHeartbeatResponse,
 } from '../../../src/api/group/requests.ts';
-import { GROUPS_LEVEL } from '../../../src/metadata/metadata-feature-level.ts';
 import { BrokerError } from '../../../src/model/errors.ts';
 import { anonymous } from '../../../src/model/principal.ts';
 import { errorOf } from '../../support/group-member.ts';
@@ -149,12 +148,5 @@ test("a group's lag includes partitions that are assigned to a member but have n
     expect(groups).toMatchObject([
       { groupId: GROUP, type: 'consumer', state: 'Stable', members: 1, lag: 2 },
     ]);
-  });
-});
-
-test('a cluster whose upgrade is not finalized rejects the KIP-848 consumer protocol', async () => {
-  await inWorld({ brokers: 1, metadataLevel: GROUPS_LEVEL - 1 }, async (world) => {
-    await withCoordinator(world);
-    expect(await errorOf(beat(world.cluster.broker(1), 'a'))).toBe('UNSUPPORTED_VERSION');
   });
 });

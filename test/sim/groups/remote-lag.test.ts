@@ -72,12 +72,8 @@ function withGroup(
   );
 }
 
-test.each(['current', 'older'])(
-  'the first doctor finds a group that falls behind on %s leaders',
-  (version) =>
+test('the first doctor finds a group that falls behind', () =>
     withGroup({}, async ({ broker, fallBehind }) => {
-      using decode = vi.spyOn(logEndsQuery.asked, 'fromWire');
-      if (version === 'older') decode.mockReturnValue(undefined);
       await fallBehind(35);
       expect(groupChecks(await groupsOf(broker))).toMatchObject([
         { finding: expect.stringContaining('g is falling behind: 35 records') },

@@ -76,7 +76,7 @@ test('a peer that has missed the recreation of the topic does not answer from th
     expect(seen).toEqual(new Set(['COORDINATOR_LOAD_IN_PROGRESS', 0]));
   }));
 
-test('with an older peer, many partitions wait for one minute together', () =>
+test('with a peer that cannot relay, many partitions wait for one minute together', () =>
   inWorld({ brokers: 3, hasGateways: true }, async (world) => {
     const { cluster, simulation } = world;
     const older = vi.spyOn(logStartQuery, 'answer');

@@ -3,7 +3,6 @@
 // heartbeat gets Kafka's error code and does not affect the group.
 // Method: sends individual requests to simulated brokers.
 import { describe, expect, test } from 'vitest';
-import { finalizeUpgrade } from '../../../src/broker/admin-operation-registry.ts';
 import type { RequestDraft } from '../../../src/protocol/kafka/api-registry.ts';
 import type { RawKafkaClient } from '../../../src/sim/raw-kafka-client.ts';
 import { atGateway, JOBS, nameOf, type GatewayWorld } from '../../support/kafka-gateway-world.ts';
@@ -50,45 +49,13 @@ async function announced(client: RawKafkaClient) {
   };
 }
 
-test('the KIP-848 APIs are advertised and served only after the cluster upgrade is finalized', () =>
-  atGateway(
-    async ({ client, cluster }) => {
-      expect(await announced(client)).toEqual({
-        keys: [],
-        features: ['metadata.version=25', 'transaction.version=2'],
-      });
-      expect(nameOf(await beat(client, {}))).toBe('UNSUPPORTED_VERSION');
-      await cluster.broker(1).ask(finalizeUpgrade, { isAutomatic: false });
-      expect(await announced(client)).toEqual({
-        keys: NEW_KEYS,
-        features: [
-          'group.version=1',
-          'metadata.version=25',
-          'share.version=2',
-          'transaction.version=2',
-        ],
-      });
-      expect(nameOf(await beat(client, {}))).toBe('ok');
-    },
-    { metadataLevel: 5 },
-  ));
-
-test('a starting broker rejects connections until it can advertise the KIP-848 APIs', () =>
-  atGateway(
-    async ({ cluster, connect, simulation }) => {
-      await cluster.broker(1).ask(finalizeUpgrade, { isAutomatic: false });
-      await pause(simulation, 500);
-      for (const id of cluster.ids) cluster.kill(id, 'power');
-      await cluster.startBroker(1);
-      await expect(announced(await connect())).rejects.toThrow('closed');
-      // It would accept them if it led a partition from a snapshot.
-      expect(cluster.broker(1).hasModernGroups()).toBe(true);
-      await cluster.startBroker(2);
-      await pause(simulation, 2000);
-      expect((await announced(await connect())).keys).toEqual(NEW_KEYS);
-    },
-    { brokers: 3, metadataLevel: 5 },
-  ));
+test('the KIP-848 APIs are advertised', () =>
+  atGateway(async ({ client }) => {
+    expect(await announced(client)).toEqual({
+      keys: NEW_KEYS,
+      features: ['group.version=1', 'metadata.version=25', 'share.version=2', 'transaction.version=2'],
+    });
+  }));
 
 test('a KIP-848 group is listed with the type "consumer", and DescribeGroups v5 reports it as Stable', () =>
   atGateway(async (world) => {

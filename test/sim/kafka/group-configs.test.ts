@@ -97,13 +97,6 @@ test('a group accepts a dead-letter topic only if that topic has errors.deadlett
     expect(await alter(client, { [LIMIT]: '2' })).toBe('ok');
   }));
 
-test('a group config change is rejected until the cluster upgrade is finalized', () =>
-  atGateway(
-    async ({ client }) =>
-      expect(await alter(client, { [LIMIT]: '2' })).toContain('cluster upgrade --finalize'),
-    { metadataLevel: 5 },
-  ));
-
 test.each([
   ['earliest', { kind: 'earliest' }],
   ['by_duration:PT1H', { kind: 'by-duration', durationMs: 3_600_000 }],

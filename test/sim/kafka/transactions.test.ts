@@ -2,8 +2,7 @@
 // version, and leaves no partial result visible.
 // Method: one simulated broker, and a client that sends individual Kafka protocol requests.
 import { describe, expect, test } from 'vitest';
-import { finalizeUpgrade } from '../../../src/broker/admin-operation-registry.ts';
-import { ERRORS, errorNameOf } from '../../../src/model/errors.ts';
+import { errorNameOf } from '../../../src/model/errors.ts';
 import type { RequestDraft } from '../../../src/protocol/kafka/api-registry.ts';
 import { BatchBuilder } from '../../../src/record/batch-builder.ts';
 import { batchSizeAt } from '../../../src/record/batch-header.ts';
@@ -121,10 +120,8 @@ function withClient(
     const broker = world.cluster.broker(1);
     await broker.createTopic({ name: TP.topic, partitionCount: 1, replicationFactor: 1 });
     const client = await Client.connect(world);
-    if (options.metadataLevel === undefined) {
       await client.raw.ask('FindCoordinator', 3, { key: 'pay', keyType: 1 });
       await client.raw.ask('FindCoordinator', 3, { key: 'billing', keyType: 0 });
-    }
     await pause(world.simulation, 500);
     await script(client, { ...world, committed: () => valuesIn(broker, TP) });
   });
@@ -349,43 +346,6 @@ test("Kafka's tools find an open transaction in a partition, and abort it", () =
     expect(await mark({})).toBe('ok');
     expect(await client.fetch(12, 1)).toMatchObject({ batches: ['marker'], lastStableOffset: 2 });
   }));
-
-test('until the upgrade is finalized, transactions are rejected with an error that shows the finalize command; afterward they succeed', () =>
-  withClient(
-    async (client, world) => {
-      const { cluster } = world;
-      const librdkafka = await ProfiledClient.connect(world, 'librdkafka');
-      const find = ({ raw }: Pick<Client, 'raw'> = librdkafka) =>
-        raw.ask('FindCoordinator', 2, { key: 'pay', keyType: 1 });
-      const features = async (version: number) =>
-        (await client.raw.ask('ApiVersions', version, SOFTWARE)).finalizedFeatures;
-      // librdkafka gets an authorization error, because that is the only error that makes it stop
-      // retrying and pass the error message to the application.
-      expect(await find()).toMatchObject({
-        errorCode: ERRORS.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.code,
-        errorMessage: expect.stringContaining('npx flotilla cluster upgrade --finalize'),
-      });
-      expect(await find(client)).toMatchObject({ errorCode: ERRORS.UNSUPPORTED_VERSION.code });
-      expect(await features(4)).toMatchObject([{ name: 'metadata.version', maxVersionLevel: 21 }]);
-      await cluster.broker(1).ask(finalizeUpgrade, { isAutomatic: false });
-      expect(await find()).toMatchObject({ errorCode: 0, nodeId: 1 });
-      expect(await features(4)).toContainEqual({
-        name: 'transaction.version',
-        minVersionLevel: 2,
-        maxVersionLevel: 2,
-      });
-      // Kafbat UI derives the broker's version from this feature.
-      expect(await features(4)).toContainEqual({
-        name: 'metadata.version',
-        minVersionLevel: 25,
-        maxVersionLevel: 25,
-      });
-      expect(await features(3)).toEqual(await features(4));
-      const { supportedFeatures } = await client.raw.ask('ApiVersions', 3, SOFTWARE);
-      expect(supportedFeatures.map(({ name }) => name)).toEqual(['metadata.version']);
-    },
-    { metadataLevel: 4 },
-  ));
 
 test('ListTransactions returns only the ids that the broker coordinates', () =>
   inWorld({ brokers: 3, hasGateways: true }, async (world) => {

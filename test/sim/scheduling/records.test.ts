@@ -5,14 +5,8 @@
 // permission tests act as users with tokens.
 import { describe, expect, test } from 'vitest';
 import type { BrokerApi } from '../../../src/api/broker-api.ts';
-import {
-  cancelScheduled,
-  finalizeUpgrade,
-  listScheduled,
-} from '../../../src/broker/admin-operation-registry.ts';
+import { cancelScheduled, listScheduled } from '../../../src/broker/admin-operation-registry.ts';
 import type { Producer } from '../../../src/client/types.ts';
-import { encodeMetadataRequest } from '../../../src/metadata/controller-requests.ts';
-import { uuid } from '../../../src/model/ids.ts';
 import { SCHEDULE_TOPIC } from '../../../src/model/topic-partition.ts';
 import { errorOf } from '../../support/group-member.ts';
 import { userWith } from '../../support/guarded-users.ts';
@@ -202,26 +196,6 @@ describe('the broker', () => {
       expect(await valuesIn(broker)).toHaveLength(2);
     }));
 
-  test("rejects a request to finalize an upgrade while a user's topic has the name of the internal scheduling topic", () =>
-    withMails({ metadataLevel: 6 }, async ({ broker, cluster }) => {
-      // Simulate a topic that a client created before the upgrade, when this name was not reserved.
-      const topicId = uuid('AAAAAAAAAAAAAAAAAAAABA');
-      const topic = { name: SCHEDULE_TOPIC, topicId, replicationFactor: 1, isInternal: true };
-      await cluster
-        .node(1)
-        .broker.forwarded.changeMetadata(encodeMetadataRequest({ kind: 'create-topic', ...topic }));
-      const finalize = () => errorOf(broker.ask(finalizeUpgrade, { isAutomatic: false }));
-      expect(await finalize()).toBe('POLICY_VIOLATION');
-      await broker.deleteTopic(SCHEDULE_TOPIC);
-      expect(await finalize()).toBe('no error');
-    }));
-
-  test('rejects scheduled records with UNSUPPORTED_VERSION until the cluster upgrade is finalized', () =>
-    withMails({ metadataLevel: 6 }, async ({ broker }) => {
-      expect(await errorOf(schedule(broker, 0, [message('a')]))).toBe('UNSUPPORTED_VERSION');
-      await broker.ask(finalizeUpgrade, { isAutomatic: false });
-      await schedule(broker, 0, [message('a')]);
-    }));
 });
 
 describe('permissions', () => {

@@ -92,13 +92,6 @@ test('a group id belongs to either a share group or a consumer group, never both
     ).toBe('GROUP_ID_NOT_FOUND');
   }));
 
-test('a cluster whose upgrade is not finalized rejects share group requests with an error that gives the finalize command', () =>
-  onShareStage({ metadataLevel: 5 }, async (_, { broker }) => {
-    await expect(broker.share({ kind: 'describe', groupId: QUEUE })).rejects.toThrow(
-      'cluster upgrade --finalize',
-    );
-  }));
-
 test('a coordinator whose state has reached its size limit rejects new share group members, but existing members can still fetch', () =>
   onShareStage(
     {

@@ -23,11 +23,11 @@ const diskOf = ({ simulation }: World) => simulation.disk('broker-1');
 
 /**
  * Copies the crashed broker's files to a simulated disk, and then runs `script`, which must start
- * the broker itself. The broker is still configured with `threads: 2`.
+ * the broker itself.
  */
 function withCrashedDirectory(script: (world: World) => Promise<void>): Promise<void> {
   const simulation = new Simulation({ seed: 1, settle });
-  const cluster = new SimCluster(simulation, { brokers: 1, settings: { threads: 2 } });
+  const cluster = new SimCluster(simulation, { brokers: 1 });
   const disk = diskOf({ simulation, cluster });
   const run = async (): Promise<void> => {
     await restoreTree(disk, TREE);
@@ -74,7 +74,7 @@ test.each(['stop', 'power failure'])(
       else cluster.kill(1, 'power');
       await cluster.startBroker(1);
       await expectRecords(world, ['new']);
-      expect(await metaText(world)).toContain('version=5\n');
+      expect(await metaText(world)).toContain('version=8\n');
       expect(await namesIn(diskOf(world), '/data/threads')).toBeUndefined();
     }),
 );

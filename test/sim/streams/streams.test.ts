@@ -1,8 +1,6 @@
 // Goal: the streams API follows the Durable Streams Protocol, and its topics behave as documented.
 // Method: calls to the API of simulated brokers.
 import { describe, expect, test } from 'vitest';
-import { finalizeUpgrade } from '../../../src/broker/admin-operation-registry.ts';
-import { CONDITIONAL_APPEND_LEVEL } from '../../../src/metadata/metadata-feature-level.ts';
 import { BrokerError } from '../../../src/model/errors.ts';
 import { nodeId } from '../../../src/model/ids.ts';
 import { STREAM_TABLE_TOPIC } from '../../../src/model/topic-partition.ts';
@@ -428,13 +426,6 @@ describe('the streams topic', () => {
       await expect(on(1).create(text)).rejects.toThrow('npx flotilla topic delete streams');
       await cluster.broker(1).deleteTopic('streams');
       expect(await on(1).create(text)).toMatchObject({ isCreated: true });
-    }));
-
-  test("is not created until the cluster's upgrade to a supporting metadata level is finalized", () =>
-    withStreams({ metadataLevel: CONDITIONAL_APPEND_LEVEL - 1 }, async ({ on, cluster }) => {
-      expect(await reasonOf(on(1).create(text))).toBe('disabled');
-      await cluster.broker(1).ask(finalizeUpgrade, { isAutomatic: false });
-      await on(1).create(text);
     }));
 
   test('can be read through brokers that have no replica of it', () =>

@@ -1,7 +1,4 @@
-/**
- * Checks that compaction can be enabled only after the upgrade is finalized. Until then an older
- * broker could still run, and it would delete a compacted topic's records by age.
- */
+/** Checks that compaction works after an upgrade. */
 import type { BrokerApi } from '../../../src/api/broker-api.ts';
 import { partitionSizes } from '../../../src/broker/admin-operations/describe-topic-sizes.ts';
 import { BatchBuilder } from '../../../src/record/batch-builder.ts';
@@ -12,18 +9,6 @@ const TABLE = 'table';
 const KEYS = 20;
 const ROUNDS = 100;
 const DELETED = 'key 0';
-
-export async function refuseCompaction(cluster: ClusterProcesses): Promise<void> {
-  const configs = { 'cleanup.policy': 'compact' };
-  const changes: readonly ((broker: BrokerApi) => Promise<unknown>)[] = [
-    (broker) => broker.createTopic({ name: TABLE, configs }),
-    (broker) => broker.alterTopicConfig('numbers', configs),
-  ];
-  for (const change of changes) {
-    const refusal = await cluster.ask(change).then(() => 'the request was not rejected', String);
-    if (!refusal.includes('npx flotilla cluster upgrade --finalize')) throw new Error(refusal);
-  }
-}
 
 /**
  * Writes a compacted topic and checks that compaction removes a deleted key but keeps the other

@@ -31,16 +31,6 @@ export class ConvertedGroup implements AsyncDisposable {
   }
 
   /**
-   * Checks that the group stays on the classic protocol when a member that requests the new
-   * protocol joins. Call this before the cluster upgrade is finalized.
-   */
-  async refuseConversion(): Promise<void> {
-    await this.add('consumer');
-    await this.stableWith('classic', 3);
-    await this.members.pop()!.disconnect();
-  }
-
-  /**
    * Replaces the classic members, one at a time, with members that use the new consumer protocol.
    * After each step it awaits `progress`, which waits for more records.
    */

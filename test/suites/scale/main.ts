@@ -29,10 +29,10 @@ import { showManySubscribers } from './many-subscribers.ts';
 import { showMembers } from './members.ts';
 import { showMemory } from './memory.ts';
 import { showMixedVersions } from './mixed-versions.ts';
+import { showOldUpgrade } from './old-upgrade.ts';
 import { showPictures } from './pictures.ts';
 import { showPowerCuts } from './power-cut.ts';
 import { showQueue } from './queue/show.ts';
-import { showQueueUpgrade } from './queue-upgrade.ts';
 import { showRetentionMonth } from './retention-month.ts';
 import { showRollingRestart } from './rolling-restart.ts';
 import { showScheduled } from './scheduled.ts';
@@ -86,7 +86,7 @@ const ITEMS: Readonly<Record<string, Item>> = {
   'big-move': showBigMove,
   upgrade: showUpgrade,
   'mixed-versions': showMixedVersions,
-  'queue-upgrade': showQueueUpgrade,
+  'old-upgrade': showOldUpgrade,
   'many-partitions': showManyPartitions,
   'long-log': showLongLog,
   'large-table': showLargeTable,

@@ -1,5 +1,5 @@
 /**
- * Runs one broker of an earlier release alongside two of this one. Each of the three must handle
+ * Runs one broker of the last release alongside two of this one. Each of the three must handle
  * every admin request, both about itself and about the others.
  */
 import type { BrokerApi } from '../../../src/api/broker-api.ts';
@@ -11,9 +11,8 @@ import { BrokerError } from '../../../src/model/errors.ts';
 import { nodeId, uuid } from '../../../src/model/ids.ts';
 import { builtCommand } from '../../support/built-command.ts';
 import { ClusterProcesses } from '../../support/cluster-processes.ts';
-import { commandOf, RECENT_RELEASES, releaseAt, startingPoints, type Release } from './released.ts';
+import { commandOf, LAST_RELEASE } from './released.ts';
 
-const RELEASES = [releaseAt('3c4b02e'), ...RECENT_RELEASES];
 const OLD_BROKER = 2;
 
 const TP = { topic: 'numbers', partition: 0 };
@@ -42,7 +41,7 @@ const UNKNOWN_BROKER = {
 };
 
 /**
- * The admin requests that all of `RELEASES` support, in the order in which they are sent.
+ * The admin requests that the last release supports, in the order in which they are sent.
  * `registerBroker` must come last, because it registers a broker that does not exist and so cannot
  * respond to later requests.
  */
@@ -77,12 +76,7 @@ const REQUESTS: Partial<Readonly<Record<keyof typeof operations, unknown>>> = {
 const ALL = new Map<string, Operation>(Object.entries(operations));
 
 export async function showMixedVersions(tell: (line: string) => void): Promise<string> {
-  const results: string[] = [];
-  for (const release of startingPoints(RELEASES)) results.push(await mixWith(release, tell));
-  return results.join('; ');
-}
-
-async function mixWith(release: Release, tell: (line: string) => void): Promise<string> {
+  const release = LAST_RELEASE;
   const [released, current] = [commandOf(release, tell), await builtCommand()];
   const commands = new Map([1, OLD_BROKER, 3].map((id) => [id, released]));
   await using cluster = await ClusterProcesses.start({ commandOf: (id) => commands.get(id)! });

@@ -194,8 +194,6 @@ export async function showRetentionMonth(): Promise<string> {
       lacksWitnesses: false,
     },
     metadataCaughtUp: async () => undefined,
-    // Rolling alone has to do it, without rewriting any segment.
-    mayLeaveGaps: () => false,
     settingsOf: (replica) => (replica as unknown as Partition).settings,
   }).start();
 

@@ -1,7 +1,4 @@
-/**
- * Checks that transactions are rejected until a cluster upgrade is finalized, and work afterward.
- * They must be rejected because a broker of the older version would halt on a transaction marker.
- */
+/** Checks that transactions work after an upgrade. */
 import assert from 'node:assert/strict';
 import type { ClusterProcesses } from '../../support/cluster-processes.ts';
 import { Kafka, logLevel, Partitioners } from '../../support/observed-kafkajs.ts';
@@ -17,24 +14,6 @@ const producerOf = ({ kafkaAddresses: brokers }: ClusterProcesses) =>
     retry: { retries: 5 },
     createPartitioner: Partitioners.DefaultPartitioner,
   });
-
-export async function refuseTransactions(
-  cluster: ClusterProcesses,
-  tell: (line: string) => void,
-): Promise<void> {
-  const init = { kind: 'init', transactionalId: TOPIC, timeoutMs: 60_000 } as const;
-  const refusal = await cluster
-    .ask((broker) => broker.transaction(init))
-    .then(() => 'the request was not rejected', String);
-  assert.match(refusal, /npx flotilla cluster upgrade --finalize/);
-  tell(refusal);
-  const producer = producerOf(cluster);
-  await producer.connect();
-  const theirs = await producer.transaction().then(() => undefined, String);
-  await producer.disconnect();
-  assert.ok(theirs !== undefined, 'kafkajs has begun a transaction');
-  tell(`kafkajs shows: ${theirs}`);
-}
 
 /**
  * Runs a series of transactions, alternately aborting and committing them. Then checks that

@@ -1,57 +1,36 @@
 /**
- * Performs a rolling upgrade from an earlier release, a rollback, and a second upgrade, while
+ * Performs a rolling upgrade from the last release, a rollback, and a second upgrade, while
  * producers and consumers run. It then finalizes the upgrade and checks that:
  *
  * - Partition reassignment, compaction and transactions work.
  * - A running group can switch to the new consumer protocol.
- * - The earlier release refuses to start on the upgraded data, if its format is newer.
+ * - The last release refuses to start on the upgraded data.
  *
- * The upgrades from recent releases also have an archive, clients of both releases, and retries
- * that wait in their topics from before the first restart until after the upgrade is finalized.
- * The upgrade from the last release runs on three brokers, on five, and on three machines with
- * `--brokers 2`, where `cluster balance` follows it.
- *
- * A separate, shorter test upgrades from the earlier multithreaded release. Set `UPGRADE_FROM` to a
- * commit to test only that release.
+ * The cluster has an archive, clients of both releases, and retries that wait in their topics from
+ * before the first restart until after the upgrade is finalized. It runs on three brokers, on five,
+ * and on three machines with `--brokers 2`, where `cluster balance` follows.
  */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { listMoves, movePartitions } from '../../../src/broker/admin-operation-registry.ts';
-import {
-  COMPACTION_LEVEL,
-  formatOfLevel,
-  GROUPS_LEVEL,
-  METADATA_LEVEL,
-  TRANSACTIONS_LEVEL,
-} from '../../../src/metadata/metadata-feature-level.ts';
 import { packageVersion } from '../../../src/nodejs/package-version.ts';
 import { builtCommand } from '../../support/built-command.ts';
 import { ClusterProcesses } from '../../support/cluster-processes.ts';
 import { flotilla } from '../../support/run-command.ts';
 import { History } from '../../e2e/cluster/history.ts';
-import { compactTable, refuseCompaction } from './compaction.ts';
+import { compactTable } from './compaction.ts';
 import { ConvertedGroup } from './converted-group.ts';
 import { assertNone, showCount } from './figures.ts';
 import { MixedClients } from './mixed-clients.ts';
 import { undoWithEach } from './mixed-undo.ts';
-import {
-  commandOf,
-  LAST_RELEASE,
-  RECENT_RELEASES,
-  releaseAt,
-  startingPoints,
-  type Release,
-} from './released.ts';
+import { commandOf, LAST_RELEASE } from './released.ts';
 import { ownMachine, Supervisors } from './supervisors.ts';
-import { refuseTransactions, runTransactions } from './transactions.ts';
+import { runTransactions } from './transactions.ts';
 
-const WITH_THREADS = releaseAt('548e66a8');
-const RELEASES = [releaseAt('ac51eae'), releaseAt('3c4b02e'), ...RECENT_RELEASES, WITH_THREADS];
-const PARTITIONS = 3;
 const REFUSAL_MS_MAX = 30_000;
 /**
  * The timeout must be long enough for compaction to remove a tombstone. That takes two passes, and
@@ -65,7 +44,7 @@ interface Layout {
 }
 
 const THREE_BROKERS: Layout = { machines: 3, brokersEach: 1 };
-const LAST_RELEASE_LAYOUTS: readonly Layout[] = [
+const LAYOUTS: readonly Layout[] = [
   THREE_BROKERS,
   { machines: 5, brokersEach: 1 },
   { machines: 3, brokersEach: 2 },
@@ -73,83 +52,31 @@ const LAST_RELEASE_LAYOUTS: readonly Layout[] = [
 
 export async function showUpgrade(tell: (line: string) => void): Promise<string> {
   const results: string[] = [];
-  for (const release of startingPoints(RELEASES)) {
-    if (release === WITH_THREADS) results.push(await upgradeFromThreads(tell));
-    else {
-      const layouts = release === LAST_RELEASE ? LAST_RELEASE_LAYOUTS : [THREE_BROKERS];
-      for (const layout of layouts) results.push(await upgradeFrom(release, layout, tell));
-    }
-  }
+  for (const layout of LAYOUTS) results.push(await upgrade(layout, tell));
   return results.join('; ');
 }
 
-/**
- * Upgrades from the old release that had a `threads` setting and one write-ahead journal per
- * thread. The setting stays in the config. One broker is killed instead of stopped, so the new
- * release must recover records from those journals.
- */
-async function upgradeFromThreads(tell: (line: string) => void): Promise<string> {
-  const [released, current] = [commandOf(WITH_THREADS, tell), await builtCommand()];
-  const commands = new Map([1, 2, 3].map((nodeId) => [nodeId, released]));
-  await using cluster = await ClusterProcesses.start({
-    commandOf: (id) => commands.get(id)!,
-    settings: { threads: 2 },
-    waitMsMax: WAIT_MS_MAX,
-  });
-  const hasJournals = (id: number): boolean =>
-    existsSync(join(cluster.place(id).dataPath, 'threads'));
-  await cluster.createTopic('numbers', 2 * PARTITIONS);
-  const history = new History(cluster, 'numbers', 2 * PARTITIONS);
-  for (const nodeId of cluster.nodeIds) {
-    await history.progress(300);
-    if (!hasJournals(nodeId)) throw new Error(`broker ${nodeId} does not run with threads`);
-    if (nodeId === 2) await cluster.kill9(nodeId);
-    commands.set(nodeId, current);
-    await cluster.restart(nodeId);
-    await cluster.waitHealthy();
-    if (!cluster.logOf(nodeId).includes('threads-ignored')) {
-      throw new Error(`broker ${nodeId} did not warn about threads`);
-    }
-    tell(`broker ${nodeId} runs this release`);
-  }
-  await history.progress(300);
-  await history.stopProducers();
-  await history.stopReaders();
-  const { violations, figures } = await history.check();
-  assertNone(violations);
-  await cluster.stopBroker(2);
-  if (cluster.nodeIds.some(hasJournals)) throw new Error('thread journals are left');
-  return (
-    `three brokers running ${WITH_THREADS.commit} with threads=2, all upgraded to this release under load (one after kill -9): ` +
-    `${showCount(figures.acknowledged)} records acknowledged, 0 lost, ${figures.refused} rejected, ${figures.unknown} with an unknown outcome; no thread journal is left`
-  );
-}
-
-async function upgradeFrom(
-  release: Release,
+async function upgrade(
   { machines, brokersEach }: Layout,
   tell: (line: string) => void,
 ): Promise<string> {
-  const { commit, level } = release;
+  const { commit, version } = LAST_RELEASE;
   const brokers = machines * brokersEach;
   const isSupervised = brokersEach > 1;
-  const [released, current] = [commandOf(release, tell), await builtCommand()];
+  const [released, current] = [commandOf(LAST_RELEASE, tell), await builtCommand()];
   const commands = new Map<number, string>();
   const root = mkdtempSync(join(tmpdir(), 'flotilla-upgrade-'));
   using _ = { [Symbol.dispose]: () => rmSync(root, { recursive: true, force: true }) };
   const archiveUrl = pathToFileURL(join(root, 'archive')).href;
-  const isRecent = RECENT_RELEASES.includes(release);
   await using cluster = await ClusterProcesses.start({
     brokers: machines,
     ...(isSupervised && { environmentOf: ownMachine }),
     commandOf: (id) => commands.get(id) ?? released,
     waitMsMax: WAIT_MS_MAX,
-    settings: isRecent
-      ? { 'remote.storage.url': archiveUrl, 'remote.upload.interval.ms': 2000 }
-      : {},
+    settings: { 'remote.storage.url': archiveUrl, 'remote.upload.interval.ms': 2000 },
   });
   await using supervisors = isSupervised ? await Supervisors.of(cluster, brokersEach) : undefined;
-  await using clients = isRecent ? await MixedClients.start(cluster, released) : undefined;
+  await using clients = await MixedClients.start(cluster, released);
   // `numbers` is newer than the additional brokers, so that each has checked records during the restarts.
   await supervisors?.grow(released);
   await cluster.createTopic('numbers', brokers);
@@ -158,7 +85,7 @@ async function upgradeFrom(
   const history = new History(cluster, 'numbers', brokers);
   await using group = await ConvertedGroup.start(cluster, 'numbers');
   const env = { FLOTILLA_BROKERS: cluster.urls.join(',') };
-  const triesUndo = release === LAST_RELEASE && brokers === THREE_BROKERS.machines;
+  const triesUndo = brokers === THREE_BROKERS.machines;
   for (const [pass, command] of [current, released, current].entries()) {
     for (const nodeId of cluster.nodeIds) {
       await history.progress(300);
@@ -168,7 +95,7 @@ async function upgradeFrom(
         await cluster.restart(nodeId);
         await cluster.waitHealthy();
       } else await supervisors.replace(nodeId, previous, command);
-      if (isRecent && release.version !== packageVersion() && nodeId === 1) {
+      if (version !== packageVersion() && nodeId === 1) {
         await cluster.until('`cluster upgrade` reports the older brokers', async () =>
           (await flotilla(['cluster', 'upgrade'], { env })).stdout.includes('an older version'),
         );
@@ -178,22 +105,11 @@ async function upgradeFrom(
         tell('the commands of both versions have deleted and restored topics in a mixed cluster');
       }
     }
-    await clients?.trim();
+    await clients.trim();
     await history.progress(300);
     tell(`all brokers run ${command === current ? 'this release' : commit}`);
   }
   const move = [{ topic: 'numbers', partition: 0, replicas: [1, 2] }];
-  // Until the upgrade is finalized, the cluster must reject what the earlier release lacks.
-  if (level === 0) {
-    const refusal = await cluster
-      .client()
-      .then((one) => one.ask(movePartitions, { moves: move, reason: 'too early' }))
-      .then(() => 'the request was not rejected', String);
-    if (!refusal.includes('cluster upgrade --finalize')) throw new Error(refusal);
-  }
-  if (level < COMPACTION_LEVEL) await refuseCompaction(cluster);
-  if (level < TRANSACTIONS_LEVEL) await refuseTransactions(cluster, tell);
-  if (level < GROUPS_LEVEL) await group.refuseConversion();
   const finalized = await flotilla(['cluster', 'upgrade', '--finalize'], { env });
   if (finalized.code !== 0) throw new Error(finalized.stderr);
   const balanced =
@@ -207,12 +123,11 @@ async function upgradeFrom(
   await group.convert(() => history.progress(300));
   await history.stopProducers();
   const converted = await group.finish();
-  const mixed = clients === undefined ? '' : `; ${await clients.finish(archiveUrl)}`;
+  const mixed = await clients.finish(archiveUrl);
   await history.stopReaders();
   const { violations, figures } = await history.check();
   assertNone(violations);
   for (const nodeId of cluster.nodeIds) supervisors?.assertNoCrash(nodeId);
-  if (formatOfLevel(level) < formatOfLevel(METADATA_LEVEL)) {
     await cluster.stopBroker(1);
     const { configPath } = cluster.place(1);
     const start = ['broker', 'start', '--config', configPath, ...(supervisors?.args ?? [])];
@@ -224,10 +139,9 @@ async function upgradeFrom(
     if (old.status !== 1 || !said.includes('has format version')) {
       throw new Error(`${commit} did not reject the data of a finalized upgrade: ${said}`);
     }
-  }
   const where = isSupervised ? ` on ${machines} machines` : '';
   return (
     `${brokers} brokers${where} upgraded from ${commit} to this release, rolled back, and upgraded again under load: ` +
-    `${showCount(figures.acknowledged)} records acknowledged, 0 lost, ${figures.refused} rejected, ${figures.unknown} with an unknown outcome; once the upgrade was finalized, ${balanced}a partition moved, ${transacted}, ${converted}, and ${compacted}${mixed}`
+    `${showCount(figures.acknowledged)} records acknowledged, 0 lost, ${figures.refused} rejected, ${figures.unknown} with an unknown outcome; once the upgrade was finalized, ${balanced}a partition moved, ${transacted}, ${converted}, and ${compacted}; ${mixed}`
   );
 }

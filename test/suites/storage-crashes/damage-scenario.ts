@@ -99,7 +99,6 @@ async function logAtRest(seed: number, id: PartitionId, older: SimDisk[] = []): 
   const random = new SimRandom(seed, 'log-at-rest');
   const rig = await new LogRig(new SimDisk({ seed }), () => {}, id).open({
     hasJournal: seed % 2 === 0,
-    mayBeOlder: seed % 5 === 0,
   });
   const world = newLogWorld(rig);
   const pasts: LogContent[] = [];

@@ -79,7 +79,7 @@ export async function liveLog(seed: number, figures: Figures): Promise<void> {
       }
     });
   });
-  await rig.open({ hasJournal: seed % 2 === 0, mayBeOlder: seed % 3 === 0 });
+  await rig.open({ hasJournal: seed % 2 === 0 });
   world = newLogWorld(rig);
   // In every third run, give all appended records the same size. After a truncation, stale entries
   // on disk can then line up exactly with the new ones, which makes them harder for recovery to

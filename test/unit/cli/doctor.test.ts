@@ -221,15 +221,6 @@ test('when doctor connects through a named HTTP listener, it checks the Kafka li
   expect(kafkaAddressesFor({ brokers: [told] }, addresses).map(({ port }) => port)).toEqual([4]);
 });
 
-test('doctor recommends running several brokers if the "threads" setting is greater than 1', () => {
-  const found = (threads: string) =>
-    brokerChecks(at(brokerOf(1, { threads }))).filter(({ name }) => name === 'threads');
-  expect(found('1')).toEqual([]);
-  expect(found('4')).toMatchObject([
-    { isOk: false, broker: 1, next: expect.stringContaining('broker start --brokers 4') },
-  ]);
-});
-
 test.each([
   ['', 'TOPIC --set retention.ms'],
   ['flotilla_archive_healthy 1', 'TOPIC --set local.retention.ms'],

@@ -6,7 +6,6 @@ import { cpSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
-import { warnOfRisks } from '../../../src/broker/diagnostics/health/startup-config-warnings.ts';
 import { suspectValues } from '../../../src/nodejs/suspect-values.ts';
 import { formatBroker } from '../../../src/cli/broker/format-data-directory.ts';
 import { registerDoctor } from '../../../src/cli/commands/doctor.ts';
@@ -15,7 +14,6 @@ import * as stdout from '../../../src/cli/output/stdout.ts';
 import { examineHost } from '../../../src/cli/doctor/local-machine-checks.ts';
 import { newId } from '../../../src/cli/generate-kafka-uuid.ts';
 import { resolveBrokerConfig } from '../../../src/config/broker-config.ts';
-import { SILENT_LOGGER, type Logger } from '../../../src/platform/logger.ts';
 import { TestAuthority } from '../../support/certificates.ts';
 
 const HOST = 'broker-1.example.org';
@@ -108,17 +106,6 @@ it("doctor divides the machine's memory among its brokers", async () => {
   cpSync(data, join(four, 'brokers/4'), { recursive: true });
   expect(await memoryOf('--data', four)).toMatchObject(shortage);
   await expect(memoryOf('--brokers', '4')).rejects.toThrow('--config or --data');
-});
-
-it('both doctor and the broker log warn that the `threads` setting has no effect', async () => {
-  expect(await problemsOf([HOST], { 'advertised.host': HOST, threads: 2 })).toEqual(['threads']);
-  const warn = vi.fn<Logger['warn']>();
-  const config = resolveBrokerConfig([{ origin: 'broker.yaml', settings: { threads: 2 } }]);
-  warnOfRisks(config, { ...SILENT_LOGGER, warn });
-  expect(warn).toHaveBeenCalledWith(
-    'threads-ignored',
-    expect.objectContaining({ next: expect.stringContaining('broker start --brokers 2') }),
-  );
 });
 
 it.each([

@@ -156,7 +156,7 @@ describe('with request forwarding between brokers', () => {
 
 test('a broker tells its peers that it can forward Kafka requests to partition leaders', async () => {
   await play({}, async (remote) => {
-    expect(await remote.isLeaderProxy()).toBeUndefined();
+    expect(await remote.question({ leaderProxy: {} })).toMatchObject({ leaderProxy: {} });
   });
 });
 

@@ -4,35 +4,17 @@
 import { describe, expect, it } from 'vitest';
 import { Metadata } from './samples.ts';
 
-const REFUSED = {
-  error: 'INVALID_CONFIG',
-  message:
-    'A topic can have a cleanup.policy other than delete only after the whole cluster is upgraded: upgrade all brokers, then run: npx flotilla cluster upgrade --finalize',
-};
-
 describe('cleanup.policy', () => {
   it.each(['compact', 'compact,delete', 'delete, compact', ''])(
-    'cannot be set to "%s" until the cluster upgrade is finalized',
+    'can be set to "%s"',
     (policy) => {
       const configs = { 'cleanup.policy': policy };
-      const older = new Metadata(3);
-      older.create('kept', 1, 3);
-      expect(older.refusal(() => older.create('new', 1, 3, configs))).toEqual(REFUSED);
-      const change = { kind: 'alter-topic-config', name: 'kept', changes: configs } as const;
-      expect(older.refusal(change)).toEqual(REFUSED);
       const upgraded = Metadata.upgraded(3);
       upgraded.create('new', 1, 3, configs);
       expect(upgraded.image.topic('new')?.configs.get('cleanup.policy')).toBe(policy);
     },
   );
 
-  it('accepts a policy without compaction ("delete" or "delete,delete") before the cluster upgrade is finalized', () => {
-    const older = new Metadata(3);
-    for (const policy of ['delete', 'delete,delete']) {
-      older.create(`kept-${policy.length}`, 1, 3, { 'cleanup.policy': policy });
-    }
-    expect(older.image.topics).toHaveLength(2);
-  });
 });
 
 describe('min.compaction.lag.ms and max.compaction.lag.ms', () => {

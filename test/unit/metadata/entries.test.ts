@@ -71,12 +71,6 @@ describe('key-value entries in the metadata (ACLs, users, quotas and group confi
     expect([...metadata.image.entries('quota')]).toEqual([['a', value('2')]]);
   });
 
-  it('are rejected while the cluster still has older brokers', () => {
-    expect(() => new Metadata(1).handle(change({ 'acl/a': '1' }))).toThrow(
-      /upgrade all brokers, then run: npx flotilla cluster upgrade --finalize/,
-    );
-  });
-
   it('are rejected if their value exceeds the maximum size', () => {
     const metadata = Metadata.upgraded(1);
     expect(() => metadata.handle(change({ 'acl/a': 'x'.repeat(70_000) }))).toThrow(BrokerError);

@@ -4,7 +4,7 @@
 // written, the resulting metadata image, and the errors.
 import { describe, expect, it } from 'vitest';
 import { MetadataImage } from '../../../src/metadata/metadata-image.ts';
-import { formatOfLevel, METADATA_LEVEL } from '../../../src/metadata/metadata-feature-level.ts';
+import { BASE_LEVEL, formatOfLevel, METADATA_LEVEL } from '../../../src/metadata/metadata-feature-level.ts';
 import { encodeRecord, MetadataTooNew } from '../../../src/metadata/records.ts';
 import type { WantedMove } from '../../../src/metadata/membership-requests.ts';
 import {
@@ -14,6 +14,7 @@ import {
 } from '../../../src/metadata/controller-requests.ts';
 import { nodeId } from '../../../src/model/ids.ts';
 import { generationOf, replicaOfGeneration } from '../../../src/model/replica-generation.ts';
+import { SCHEDULE_TOPIC } from '../../../src/model/topic-partition.ts';
 import { flotilla } from '../../../src/protocol/generated/metadata.js';
 import { brokerOf, contextOf, idOf, Metadata } from './samples.ts';
 import { fenceEntry } from '../../../src/metadata/fenced-brokers.ts';
@@ -21,7 +22,8 @@ import { fenceEntry } from '../../../src/metadata/fenced-brokers.ts';
 const { MetadataSnapshot } = flotilla.metadata.v1;
 
 const REFUSED = 'INVALID_REPLICA_ASSIGNMENT';
-const FINALIZE: MetadataRequest = { kind: 'finalize-upgrade', isAutomatic: false };
+const FINALIZE = { kind: 'finalize-upgrade', isAutomatic: false } as const;
+const TO_BASE: MetadataRequest = { ...FINALIZE, level: BASE_LEVEL };
 
 function register(id: number, level = METADATA_LEVEL): MetadataRequest {
   return { kind: 'register-broker', broker: { ...brokerOf(id), level } };
@@ -85,6 +87,27 @@ describe('the metadata level (feature version)', () => {
     expect(metadata.image.level).toBe(METADATA_LEVEL);
   });
 
+  it('rises to the base level without the brokers that have not registered again', () => {
+    const metadata = new Metadata(2);
+    metadata.handle(register(1));
+    metadata.handle(TO_BASE);
+    metadata.handle(TO_BASE);
+    expect(metadata.image.level).toBe(BASE_LEVEL);
+    expect(metadata.refusal(register(2, BASE_LEVEL - 1)).error).toBe('UNSUPPORTED_VERSION');
+  });
+
+  it("does not rise while a client's topic has the name of the scheduled records' topic", () => {
+    const metadata = new Metadata(1);
+    metadata.handle(register(1));
+    const name = SCHEDULE_TOPIC;
+    metadata.handle({ kind: 'create-topic', name, topicId: idOf(1), replicationFactor: 1, isInternal: true });
+    for (const request of [TO_BASE, FINALIZE])
+      expect(metadata.refusal(request).error).toBe('POLICY_VIOLATION');
+    metadata.handle({ kind: 'delete-topic', name });
+    metadata.handle(TO_BASE);
+    expect(metadata.image.level).toBe(BASE_LEVEL);
+  });
+
   it('rises only when every broker supports it', () => {
     const metadata = new Metadata(2);
     metadata.handle(register(3));
@@ -137,20 +160,6 @@ describe('the metadata level (feature version)', () => {
     metadata.handle(register(1));
     expect(metadata.log).toHaveLength(2);
     expect(metadata.image.broker(nodeId(1))?.level).toBe(METADATA_LEVEL);
-  });
-
-  it('must be above 0 before partitions can be moved or brokers drained', () => {
-    const metadata = new Metadata(3);
-    metadata.create('demo', 1, 1);
-    for (const request of [
-      move(to(0, 1, 2)),
-      { kind: 'set-broker-state', nodeId: nodeId(1), state: 'draining' } as const,
-    ]) {
-      const { error, message } = metadata.refusal(request);
-      expect(error).toBe('UNSUPPORTED_VERSION');
-      expect(message).toMatch(/upgrade all brokers, then run: npx flotilla cluster upgrade/);
-    }
-    expect(MetadataSnapshot.decode(metadata.image.snapshot()).version).toBe(2);
   });
 
   it('is stored in snapshots, and a snapshot or record with a level that the broker does not support is rejected', () => {

@@ -150,15 +150,18 @@ describe('a missing segment', () => {
     for (const image of images) await openLog(image);
   });
 
-  it('has no `newest-` marker file to reveal its loss while the broker can still be downgraded', async () => {
-    const { rig } = await severalSegments({ mayBeOlder: true });
-    expect((await namesIn(rig.disk)).filter((name) => name.startsWith('newest-'))).toEqual([]);
-  });
 });
+
+/** The crashed log as a directory of format 1 has it, without a `newest-` file. */
+async function withoutMarker(rig: LogRig): Promise<SimDisk> {
+  const disk = rig.disk.clone('power', { data: 'synced' });
+  await disk.remove(`${DIRECTORY}/newest-${FIRST.replace('.log', '')}`);
+  return disk;
+}
 
 describe('a damaged segment', () => {
   it('makes recovery fail, and is not discarded, if it holds entries that the latest snapshot does not cover', async () => {
-    const rig = await new LogRig(new SimDisk()).open({ mayBeOlder: true });
+    const rig = await new LogRig(new SimDisk()).open();
     await rig.log.close();
     await rig.reopen({ settings: { ...SMALL, segmentBytes: 1 << 20 } });
     for (let n = 0; n < 101; n += 1) {
@@ -166,16 +169,16 @@ describe('a damaged segment', () => {
       await rig.recorder.synced();
     }
     await rig.log.compactTo(rig.baseAt(position(100, 0)), new Uint8Array(0));
-    const disk = rig.disk.clone('power', { data: 'synced' });
+    const disk = await withoutMarker(rig);
     disk.corrupt(`${DIRECTORY}/${FIRST}`, 150);
     await expect(openLog(disk)).rejects.toBeInstanceOf(LogDamage);
   });
 
   it('that is completely unreadable is renamed with an .unreadable suffix, and a warning is logged', async () => {
-    const rig = await new LogRig(new SimDisk()).open({ mayBeOlder: true });
+    const rig = await new LogRig(new SimDisk()).open();
     rig.append(rig.maker.batches(3));
     await rig.recorder.synced();
-    const disk = rig.disk.clone('power', { data: 'synced' });
+    const disk = await withoutMarker(rig);
     disk.corrupt(`${DIRECTORY}/${FIRST}`, 100);
     const warnings: string[] = [];
     const logger = { ...SILENT, warn: (event: string) => void warnings.push(event) };

@@ -181,7 +181,7 @@ async function viewQueue(broker: GroupViewApi, group: GroupDescription): Promise
 
 /**
  * Asks the coordinator for its live view of the group. Returns undefined if the request is
- * rejected, for example because the coordinator runs an older version.
+ * rejected.
  */
 function inspect(
   broker: GroupViewApi,

@@ -6,11 +6,7 @@ import { requiresAuthentication } from '../../../config/validate-tls-settings.ts
 import type { BrokerConfig } from '../../../config/resolved-config.ts';
 import type { Logger } from '../../../platform/logger.ts';
 import type { Endpoint } from '../../../cluster/advertised-addresses.ts';
-import {
-  ignoredThreads,
-  listenersOfSilentClients,
-  SILENT_CLIENTS,
-} from '../../../config/warnings.ts';
+import { listenersOfSilentClients, SILENT_CLIENTS } from '../../../config/warnings.ts';
 
 export function warnOfRisks(config: BrokerConfig, logger: Logger): void {
   const listeners = [...listenersOf(config, 'http'), ...listenersOf(config, 'kafka')];
@@ -28,7 +24,6 @@ export function warnOfRisks(config: BrokerConfig, logger: Logger): void {
   if (silent.length > 0) {
     logger.warn('certificates-not-required', { listeners: silent, ...SILENT_CLIENTS });
   }
-  if (config.threads > 1) logger.warn('threads-ignored', ignoredThreads(config.threads));
 }
 
 /** Runs before the broker loads its state, so that it is in the log of one that dies of that. */

@@ -13,13 +13,6 @@ import { ByteWriter } from '../../../base/byte-writer.ts';
 const { GroupSnapshot } = flotilla.group.v1;
 type WireOffsets = flotilla.group.v1.OffsetsOfGroup.$Properties;
 
-/**
- * The oldest snapshot format, which holds only classic groups and no transaction state. A snapshot
- * is written in this format whenever its content allows, because older brokers cannot read the
- * newer formats.
- */
-const PLAIN_VERSION = 1;
-const TRANSACTIONS_VERSION = 2;
 const SNAPSHOT_VERSION = 3;
 
 export interface GroupOffsets {
@@ -50,7 +43,7 @@ export function encodeSnapshot(content: SnapshotContent): Uint8Array {
   const writer = new ByteWriter();
   const write = (part: flotilla.group.v1.GroupSnapshot.$Properties): void =>
     void writer.bytes(GroupSnapshot.encode(part).finish());
-  write({ version: versionOf(content), generations: [...generations] });
+  write({ version: SNAPSHOT_VERSION, generations: [...generations] });
   for (const ofGroup of offsets) write({ offsets: [offsetsToWire(ofGroup)] });
   write({
     pending: [...pending],
@@ -76,12 +69,6 @@ function offsetsToWire({ groupId, topics }: GroupOffsets): WireOffsets {
       })),
     })),
   };
-}
-
-/** Returns the lowest snapshot format version that can represent the content. */
-function versionOf({ pending, ended, consumers, shares }: SnapshotContent): number {
-  if (consumers.length + shares.length > 0) return SNAPSHOT_VERSION;
-  return pending.length + ended.length === 0 ? PLAIN_VERSION : TRANSACTIONS_VERSION;
 }
 
 /** Throws GroupLogTooNew, or MalformedBytes. */

@@ -105,8 +105,6 @@ export interface DeliveryRules {
    */
   readonly delayedMax: number;
   readonly hasDeadLetters: boolean;
-  /** True if all brokers can read delayed records that are stored in pages (delay-pages.ts). */
-  readonly hasPages: boolean;
 }
 
 /** How a delivery attempt ended. This is used for metrics. */
@@ -590,9 +588,7 @@ export class DeliveryTracker {
     entry.dueAtMs = untilMs;
     this.wakeAt(entry, untilMs);
     // The record stays in its page until it is acquired, so the end of a delay needs no write.
-    if (this.modules.rules().hasPages && this.unpaged.delete(offset)) {
-      this.pages.add(offset, this.version + 1);
-    }
+    if (this.unpaged.delete(offset)) this.pages.add(offset, this.version + 1);
   }
 
   private noteRemoved(firstOffset: number, count: number): void {

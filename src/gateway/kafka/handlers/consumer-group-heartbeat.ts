@@ -6,7 +6,7 @@ import type { ConsumerHeartbeatRequest } from '../../../api/group/requests.ts';
 import { BrokerError } from '../../../model/errors.ts';
 import type { KafkaRequest } from '../../../protocol/kafka/frames.ts';
 import type { CallContext, Handler } from '../handler-types.ts';
-import { heartbeatError, NO_ERROR } from '../error-codes.ts';
+import { kafkaError, NO_ERROR } from '../error-codes.ts';
 
 const UNCHANGED = -1;
 
@@ -30,11 +30,7 @@ export const consumerGroupHeartbeat: Handler<'ConsumerGroupHeartbeat'> = async (
       assignment: assignment === undefined ? null : { topicPartitions: assignment },
     };
   } catch (error) {
-    return {
-      ...heartbeatError(error, at.broker.hasModernGroups()),
-      memberEpoch: 0,
-      heartbeatIntervalMs: 0,
-    };
+    return { ...kafkaError(error), memberEpoch: 0, heartbeatIntervalMs: 0 };
   }
 };
 

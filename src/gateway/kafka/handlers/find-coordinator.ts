@@ -10,7 +10,6 @@ import { REDIRECT_CLOSE_CODE, UNREACHABLE_BROKERS } from '../client-redirect.ts'
 import { Disconnect, type CallContext, type Handler } from '../handler-types.ts';
 import { isRetriable, kafkaError, NO_ERROR, type Rejection } from '../error-codes.ts';
 import { oneLeaderFor } from '../kafkajs-workaround.ts';
-import { asFinal } from '../transactions.ts';
 
 const GROUP = 0;
 const TRANSACTION = 1;
@@ -70,7 +69,7 @@ async function find(
       else if (broker.connectivity().isPartial())
         throw new Disconnect(UNREACHABLE_BROKERS, REDIRECT_CLOSE_CODE);
     }
-    return { nodeId: -1, host: '', port: -1, ...asFinal(kafkaError(error), at) };
+    return { nodeId: -1, host: '', port: -1, ...kafkaError(error) };
   }
 }
 
@@ -84,7 +83,7 @@ async function substituteFor(
 ): Promise<KafkaNode | undefined> {
   const cluster = await clusterOf(broker);
   const nodes = kafkaNodes(cluster, nodeOf);
-  const chosen = oneLeaderFor(clientId, { cluster, nodes }, broker) ?? cluster.nodeId;
+  const chosen = oneLeaderFor(clientId, { nodes }, broker) ?? cluster.nodeId;
   return nodes.find(({ nodeId }) => nodeId === chosen) ?? nodes[0];
 }
 

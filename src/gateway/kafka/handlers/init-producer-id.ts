@@ -7,7 +7,7 @@ import type { ProducerIdentity } from '../../../model/transaction-types.ts';
 import type { KafkaRequest } from '../../../protocol/kafka/frames.ts';
 import type { CallContext, Handler } from '../handler-types.ts';
 import { NO_ERROR } from '../error-codes.ts';
-import { asFinal, atCoordinator, REPEATED, transactionError } from '../transactions.ts';
+import { atCoordinator, REPEATED, transactionError } from '../transactions.ts';
 
 const FENCED_FROM = 4;
 
@@ -16,7 +16,7 @@ export const initProducerId: Handler<'InitProducerId'> = async ({ version, body 
     const { producerId, producerEpoch } = await identityFor(body, at);
     return { errorCode: NO_ERROR, producerId, producerEpoch };
   } catch (error) {
-    const { errorCode } = asFinal(transactionError(error, { fenced: version >= FENCED_FROM }), at);
+    const { errorCode } = transactionError(error, { fenced: version >= FENCED_FROM });
     return { errorCode, producerId: -1, producerEpoch: -1 };
   }
 };

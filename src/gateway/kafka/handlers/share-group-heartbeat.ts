@@ -1,6 +1,6 @@
 /** ShareGroupHeartbeat v1 (KIP-932). */
 import type { Handler } from '../handler-types.ts';
-import { heartbeatError, NO_ERROR } from '../error-codes.ts';
+import { kafkaError, NO_ERROR } from '../error-codes.ts';
 
 export const shareGroupHeartbeat: Handler<'ShareGroupHeartbeat'> = async (
   { clientId, body },
@@ -26,10 +26,6 @@ export const shareGroupHeartbeat: Handler<'ShareGroupHeartbeat'> = async (
       assignment: assignment === undefined ? null : { topicPartitions: assignment },
     };
   } catch (error) {
-    return {
-      ...heartbeatError(error, broker.hasModernGroups()),
-      memberEpoch: 0,
-      heartbeatIntervalMs: 0,
-    };
+    return { ...kafkaError(error), memberEpoch: 0, heartbeatIntervalMs: 0 };
   }
 };

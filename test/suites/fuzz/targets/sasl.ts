@@ -93,7 +93,6 @@ export const saslMessages: Target = {
 const UNTOUCHED = new Proxy({} as LocalBroker, {
   get: (_, part) => {
     if (part === 'own') return UNTOUCHED;
-    if (part === 'hasModernGroups' || part === 'hasTransactions') return () => true;
     return () => {
       throw new Finding('differential', `an unauthenticated client reached ${String(part)}`);
     };

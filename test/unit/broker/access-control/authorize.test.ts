@@ -80,9 +80,9 @@ describe('a broker with authorization checks', () => {
   it('lets a client without any permissions reach only a fixed list of operations', async () => {
     expect(await reached(refuse)).toEqual(
       new Set([
-        ...['describeCluster', 'describeTopics', 'isLeaderProxy', 'lostMsAgo', 'group'],
+        ...['describeCluster', 'describeTopics', 'lostMsAgo', 'group'],
         'metadataStatus',
-        ...['hasTransactions', 'hasModernGroups', 'connectivity', 'transaction', 'own.transaction'],
+        ...['connectivity', 'transaction', 'own.transaction'],
         ...['own.topicName', 'own.metadataCaughtUp', 'own.read', 'own.openReader', 'own.group'],
       ]),
     );

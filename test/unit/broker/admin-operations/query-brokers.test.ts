@@ -38,7 +38,7 @@ test('a query to all brokers lists each broker that did not respond, together wi
       { nodeId: 1, own: ['own'] },
       { nodeId: 2, own: ['orders'] },
       { nodeId: 3, problem: 'Its response cannot be parsed.' },
-      { nodeId: 4, problem: 'It runs an older version, which does not report log sizes.' },
+      { nodeId: 4, problem: expect.stringContaining('runs an older version') },
       { nodeId: 5, problem: 'Its disk is broken.' },
     ]);
     for (const one of [host, ...others]) await one.stop();

@@ -26,6 +26,7 @@ function fakeReplica() {
       configure: (settings: LogSettings) => void (replica.configured = settings),
     },
     producers: {
+      shrinkFirstSegment: async () => false,
       enforceRetention: async (
         nowMs: number,
         _commit: Position,
@@ -57,7 +58,6 @@ function start(...replicas: readonly FakeReplica[]) {
     logger: { ...SILENT_LOGGER, warn: (event) => void warnings.push(event) },
     replicas: () => replicas as unknown as Replica[],
     clusterTime,
-    mayLeaveGaps: () => false,
     metadataCaughtUp,
     settingsOf: (replica) =>
       (replica as unknown as FakeReplica).settings as LogSettings | undefined,

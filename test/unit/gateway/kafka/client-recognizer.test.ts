@@ -110,7 +110,6 @@ const produceIn = (version: number) =>
   request('Produce', version, { acks: -1, timeoutMs: 1, topicData: [] });
 
 const LIBRDKAFKA = {
-  retriesUnsupportedVersion: true,
   atStaleBroker: 'librdkafka',
 };
 

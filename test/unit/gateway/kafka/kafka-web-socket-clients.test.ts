@@ -6,6 +6,7 @@ import { FrameBudget } from '../../../../src/gateway/memory/frame-budget.ts';
 import { expect, test } from 'vitest';
 import { ByteWriter } from '../../../../src/base/byte-writer.ts';
 import { frameHeader } from '../../../../src/base/frame-assembler.ts';
+import { listenerMemory } from '../../../../src/gateway/memory/listener-memory.ts';
 import { KafkaSessions } from '../../../../src/gateway/kafka/kafka-sessions.ts';
 import {
   KafkaWebSocketClients,
@@ -35,7 +36,7 @@ class World {
    */
   readonly far = new RecordingConnection();
   /** The memory used by the responses to all Kafka clients. */
-  memoryUsed: () => number | undefined = () => undefined;
+  readonly memory = listenerMemory(this.clock);
   arrive: AcceptTunnel = () => {
     throw new Error('nobody takes tunnels');
   };
@@ -48,6 +49,7 @@ class World {
         autoCreatesTopics: false,
         limits: { stallMsMax: STALL_MS, frameBytesMax: 1000 },
         drainMs: 100,
+        memory: this.memory,
       },
       {
         broker: localBroker(
@@ -56,13 +58,7 @@ class World {
         ),
         clock,
         logger: recordingLogger(),
-        meter: {
-          ...silentMeter,
-          gauge: (name, _help, _labels, read) => {
-            if (name === 'flotilla_kafka_answer_bytes')
-              this.memoryUsed = () => [...read()][0]?.value;
-          },
-        },
+        meter: silentMeter,
       },
     );
     this.clients = new KafkaWebSocketClients({
@@ -323,10 +319,10 @@ test('the memory reserved for a response to a relayed client is released once th
   world.far.bufferedBytes = 32 * 1024 + 500;
   world.far.deliver(Buffer.concat([Buffer.of(0), framed('ApiVersions')]));
   await settle();
-  expect(world.memoryUsed()).toBe(500);
+  expect(world.memory.responses.usedBytes).toBe(500);
   world.far.bufferedBytes = 0;
   world.far.write();
-  expect(world.memoryUsed()).toBe(0);
+  expect(world.memory.responses.usedBytes).toBe(0);
 });
 
 /** Encodes a string as ByteWriter does. */

@@ -27,15 +27,14 @@ function clusterOf(count: number, down: readonly number[] = []): ClusterDescript
 
 interface Asked {
   readonly clientId?: string;
-  readonly isLeaderProxy?: (id: number) => boolean | undefined;
 }
 
 function leaderOf(cluster: ClusterDescription, asked: Asked = {}): number | undefined {
   const { clientId = 'shop' } = asked;
   return oneLeaderFor(
     clientId,
-    { cluster, nodes: kafkaNodes(cluster, byAddress('PLAINTEXT')) },
-    { isLeaderProxy: asked.isLeaderProxy ?? (() => true), connectivity: () => FULL_CONNECTIVITY },
+    { nodes: kafkaNodes(cluster, byAddress('PLAINTEXT')) },
+    { connectivity: () => FULL_CONNECTIVITY },
   );
 }
 
@@ -61,18 +60,6 @@ describe('the single broker that is reported to kafkajs as the leader of all par
     }
   });
 
-  it('is chosen from the brokers that are known to support request forwarding', () => {
-    const isLeaderProxy = (id: number) => (id === 2 ? true : undefined);
-    for (const clientId of clientIds) {
-      expect(leaderOf(clusterOf(3), { clientId, isLeaderProxy })).toBe(2);
-    }
-  });
-
-  it('is chosen only if every live broker can forward requests to the real leaders', () => {
-    const isLeaderProxy = (id: number) => id !== 2;
-    expect(leaderOf(clusterOf(3), { isLeaderProxy })).toBeUndefined();
-    expect(leaderOf(clusterOf(3, [2]), { isLeaderProxy })).toBeDefined();
-  });
 });
 
 describe('Metadata', () => {

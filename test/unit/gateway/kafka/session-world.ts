@@ -58,12 +58,9 @@ export function localBroker(
     changeTopicConfig: others.changeTopicConfig ?? refuse,
     connectivity: others.connectivity ?? (() => FULL_CONNECTIVITY),
     metadataStatus: () => 'current',
-    isLeaderProxy: others.isLeaderProxy ?? (() => true),
     lostMsAgo: others.lostMsAgo ?? (() => undefined),
     findTransactionCoordinator: others.findTransactionCoordinator ?? refuse,
-    hasTransactions: others.hasTransactions ?? (() => true),
     share: refuse,
-    hasModernGroups: others.hasModernGroups ?? (() => true),
     own: {
       topicName: () => undefined,
       metadataCaughtUp: () => Promise.resolve(),

@@ -61,6 +61,17 @@ async function outcomeOf(work: Promise<void>): Promise<string> {
   );
 }
 
+test.each([
+  ['still runs a release before 0.13.0', { isUpTo013: true }, true, 'stop it, upgrade it'],
+  ['was upgraded from such a release', {}, true, 'open'],
+  ['runs 0.13.0', { isUpTo013: true }, false, 'open'],
+] as const)('the handshake with a broker that %s', (_, hello, wasOld, outcome) =>
+  play({ dialer: hello }, async ({ dialer, listener }) => {
+    listener.arePeersOld = wasOld;
+    expect(await outcomeOf(dialer.dial(2))).toContain(outcome);
+  }),
+);
+
 describe('two brokers that know each other', () => {
   test('complete the handshake, and each reports the new connection exactly once', async () => {
     await play({}, async ({ dialer, listener, clock }) => {
@@ -228,14 +239,13 @@ describe('the hello message of the broker handshake', () => {
     });
   });
 
-  test('encodes its newer fields after the older ones, so that it stays compatible with the first release', () => {
+  test('keeps its optional fields, and skips those of a later release', () => {
     const start = { ...START, start: 1 };
     const more = { start, sinceMs: 5, seen: { formatId: idOf('F', 1), ...start } };
     for (const client of [undefined, { host: 'client', port: 5 }]) {
       const hello = helloOf(1, client && { client });
       const known = encodeHello({ kind: 'hello', hello });
       const sent = encodeHello({ kind: 'hello', hello: { ...hello, ...more } });
-      expect(sent.subarray(0, known.length)).toEqual(known);
       expect(decodeHello(known)).toEqual({ kind: 'hello', hello });
       const later = Uint8Array.of(...sent, 200, 0, 2, 7, 7);
       expect(decodeHello(later)).toEqual({ kind: 'hello', hello: { ...hello, ...more } });

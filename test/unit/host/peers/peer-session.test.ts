@@ -53,7 +53,7 @@ async function play(setup: Setup, script: (pair: Pair) => Promise<void>): Promis
   const sequences = new Map<number, FrameSequence | undefined>();
   const note = (event: string): void => void events.push(event);
   const start = async (id: number): Promise<[PeerSide, PeerLink]> => {
-    const side = await PeerSide.start(simulation, helloOf(id, { takesPieces: true }));
+    const side = await PeerSide.start(simulation, helloOf(id));
     side.hasBulk = id !== setup.older;
     const port = (): number => (id === 1 && link.isOpen && setup.laterPort?.()) || PEER_PORT;
     const receive = (frame: Uint8Array): void => {

@@ -25,7 +25,6 @@ const RULES = {
   unfinishedMax: 8,
   delayedMax: 0,
   hasDeadLetters: true,
-  hasPages: true,
 };
 const LOCK_MS = 100;
 const HOLDERS = [{ memberId: 'a' }, { memberId: 'b' }];
@@ -232,14 +231,10 @@ test("releasing the records of one fetch leaves the records of the member's earl
   ]);
 });
 
-test('delays that were stored without pages move to pages only once the cluster is upgraded', () => {
+test('delays that were stored without pages move to pages', () => {
   const failure = { attempts: 1, isArchiving: false, silence: undefined, reason: 'No disk.' };
   const unfinished = [{ firstOffset: 0, lastOffset: 99, ...failure, dueInMs: 500 }];
   const old = { nextOffset: 100, unfinished, writtenAtMs: 1 };
-  const rules = () => ({ ...RULES, hasPages: false });
-  const before = new DeliveryTracker(old, { ...modules(() => 1), rules }).toStored();
-  expect([encodeDelivery(before), encodePages(before)]).toEqual([encodeDelivery(old), []]);
-
   const after = new DeliveryTracker(
     old,
     modules(() => 1),
