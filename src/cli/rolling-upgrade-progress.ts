@@ -51,14 +51,14 @@ export async function readVersionState(
 ): Promise<UpgradeState | undefined> {
   const versions = new Map<number, string | undefined>();
   let unasked: number[] = [];
-    for (let query = 0; query < QUERIES_MAX; query += 1) {
-      const loads = await broker.ask(listLoads, {});
-      for (const { nodeId, own } of successesIn(loads)) versions.set(nodeId, own.version);
-      unasked = failuresIn(loads)
-        .map(({ nodeId }) => nodeId)
-        .filter((id) => !versions.has(id));
-      if (unasked.length === 0) break;
-    }
+  for (let query = 0; query < QUERIES_MAX; query += 1) {
+    const loads = await broker.ask(listLoads, {});
+    for (const { nodeId, own } of successesIn(loads)) versions.set(nodeId, own.version);
+    unasked = failuresIn(loads)
+      .map(({ nodeId }) => nodeId)
+      .filter((id) => !versions.has(id));
+    if (unasked.length === 0) break;
+  }
   const state = versionStateOf(
     [...versions].flatMap(([nodeId, version]) => (version ? { nodeId, version } : [])),
   );

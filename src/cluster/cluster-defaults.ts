@@ -138,9 +138,7 @@ export class ClusterDefaults {
     const knownIds = new Set([modules.self, ...known.map(({ nodeId }) => nodeId)]);
     const unknown = this.machines.filter((ids) => !ids.some((id) => knownIds.has(id)));
     const awaited =
-      this.machines.length - unknown.length >= this.majority
-        ? undefined
-        : unknown[0]?.[0];
+      this.machines.length - unknown.length >= this.majority ? undefined : unknown[0]?.[0];
     const source = JSON.stringify([this.machines, known, awaited]);
     if (source === this.source) return;
     this.source = source;

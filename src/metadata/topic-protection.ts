@@ -34,7 +34,10 @@ export function deletionRefusal(
   const reason = isOwn
     ? `The topic ${topic.name} is protected by its config ${DELETE_ENABLE}=false.`
     : `The topic ${topic.name} was not deleted, because a broker has ${DELETE_ENABLE}=false.`;
-  return new BrokerError('TOPIC_DELETION_DISABLED', `${reason} To delete it, first run: ${liftCommand(topic.name)}`);
+  return new BrokerError(
+    'TOPIC_DELETION_DISABLED',
+    `${reason} To delete it, first run: ${liftCommand(topic.name)}`,
+  );
 }
 
 /** Returns the error for deleting records by offset, or undefined if the protection allows it. */

@@ -83,9 +83,7 @@ async function recover(options: RecoverOptions): Promise<void> {
       (id) => !plan.archives?.some(({ broker }) => broker === id),
     );
     if (others.length > 0)
-      printNotice(
-        `--archive-wait has no effect on ${brokersOf(others)}: it needs an archive.`,
-      );
+      printNotice(`--archive-wait has no effect on ${brokersOf(others)}: it needs an archive.`);
   }
   if (!isNeeded || options.dryRun === true) {
     if (isJson) await writeOutput(renderJson(plan));

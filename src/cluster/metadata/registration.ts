@@ -5,10 +5,7 @@
 import type { BrokerConfig } from '../../config/resolved-config.ts';
 import type { PeerConnections } from '../../host/peers/peer-connections.ts';
 import type { MetadataImage } from '../../metadata/metadata-image.ts';
-import {
-  BASE_LEVEL,
-  METADATA_LEVEL,
-} from '../../metadata/metadata-feature-level.ts';
+import { BASE_LEVEL, METADATA_LEVEL } from '../../metadata/metadata-feature-level.ts';
 import { isSameRegistration } from '../../metadata/register-broker.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
 import type { MetaProperties } from '../../storage/meta-properties.ts';

@@ -55,9 +55,7 @@ export class LogCleanup {
       {
         ...own,
         settingsOf: (replica) =>
-          isOpen(replica)
-            ? settings.compaction(replica.options.id.topicId)
-            : undefined,
+          isOpen(replica) ? settings.compaction(replica.options.id.topicId) : undefined,
       },
     );
   }

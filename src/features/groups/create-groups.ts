@@ -30,7 +30,10 @@ interface GroupModules extends ClusterContext, Omit<RetryTopicsModules, 'clock' 
    * Gets the log start offset or the high watermark of a partition from its leader, which may be
    * another broker.
    */
-  readonly offsetAt: (tp: TopicPartition, end: 'earliest' | 'latest') => Promise<number | undefined>;
+  readonly offsetAt: (
+    tp: TopicPartition,
+    end: 'earliest' | 'latest',
+  ) => Promise<number | undefined>;
   readonly admit: Admit;
 }
 

@@ -50,14 +50,16 @@ export class JournaledPart {
     // newer journal file. Drop the earlier copy, so that the later one replaces it.
     this.cut(prev);
     const end = this.entries.at(-1)?.end;
-    if (end === undefined || !isSamePosition(end, prev) || item.replica !== this.replica) {
+    // An early release did not name the replica, so its entries belong to the one that continues them.
+    const isOtherReplica = this.replica !== 0 && item.replica !== this.replica;
+    this.replica = item.replica;
+    if (end === undefined || !isSamePosition(end, prev) || isOtherReplica) {
       // These entries do not directly follow the ones collected so far, so discard the collected
       // ones. That is safe because everything before the new entries is already in the partition's
       // own files.
       this.entries = [];
       this.frames = [];
       this.prevTerm = item.prevTerm;
-      this.replica = item.replica;
     }
     for (const entry of item.entries) {
       this.entries.push(entry);

@@ -36,7 +36,9 @@ async function failingGroup(groupId: string, topic: string, parkIn = `${groupId}
       handled.push(String(message.value));
     },
   });
-  await eventually(async () => expect(await run(`group dead-letters list ${groupId} --topic ${parkIn}`)).toHaveLength(4));
+  await eventually(async () =>
+    expect(await run(`group dead-letters list ${groupId} --topic ${parkIn}`)).toHaveLength(4),
+  );
   return { consumer, handled, repair: () => (isRepaired = true) };
 }
 

@@ -26,7 +26,11 @@ function withoutThird(
 ): Promise<void> {
   const simulation = new Simulation({ seed: 1, settle });
   // With fewer replicas than brokers, no internal topic has to wait for the third one.
-  const settings = { 'default.replication.factor': 2, 'offsets.topic.replication.factor': 2, 'transaction.state.log.replication.factor': 2 };
+  const settings = {
+    'default.replication.factor': 2,
+    'offsets.topic.replication.factor': 2,
+    'transaction.state.log.replication.factor': 2,
+  };
   const cluster = new SimCluster(simulation, {
     brokers: 3,
     hasGateways: true,
@@ -100,7 +104,9 @@ test.each(Object.entries(AT_ONCE))('%s works without the last founder', (_, use)
   }),
 );
 
-test.each(Object.entries(ONCE_FORMED))('%s is retriable at every broker until the last founder has registered', (_, use) =>
+test.each(Object.entries(ONCE_FORMED))(
+  '%s is retriable at every broker until the last founder has registered',
+  (_, use) =>
     withoutThird({}, async (world) => {
       for (const node of world.cluster.nodes) {
         await expect(use(node)).rejects.toMatchObject({
@@ -110,7 +116,8 @@ test.each(Object.entries(ONCE_FORMED))('%s is retriable at every broker until th
       }
       await startThird(world);
       await use(world.cluster.node(1));
-    }));
+    }),
+);
 
 test('a cluster that an older release created gets the base level without its absent broker', () =>
   withoutThird({ metadataLevel: 0 }, async (world) => {

@@ -73,13 +73,12 @@ function withGroup(
 }
 
 test('the first doctor finds a group that falls behind', () =>
-    withGroup({}, async ({ broker, fallBehind }) => {
-      await fallBehind(35);
-      expect(groupChecks(await groupsOf(broker))).toMatchObject([
-        { finding: expect.stringContaining('g is falling behind: 35 records') },
-      ]);
-    }),
-);
+  withGroup({}, async ({ broker, fallBehind }) => {
+    await fallBehind(35);
+    expect(groupChecks(await groupsOf(broker))).toMatchObject([
+      { finding: expect.stringContaining('g is falling behind: 35 records') },
+    ]);
+  }));
 
 test('a partition that is down is counted as unknown, and hides no lag of the others', () =>
   withGroup({}, async ({ cluster, broker, wait, fallBehind, scrape }) => {

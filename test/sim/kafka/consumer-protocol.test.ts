@@ -53,7 +53,12 @@ test('the KIP-848 APIs are advertised', () =>
   atGateway(async ({ client }) => {
     expect(await announced(client)).toEqual({
       keys: NEW_KEYS,
-      features: ['group.version=1', 'metadata.version=25', 'share.version=2', 'transaction.version=2'],
+      features: [
+        'group.version=1',
+        'metadata.version=25',
+        'share.version=2',
+        'transaction.version=2',
+      ],
     });
   }));
 

@@ -120,8 +120,8 @@ function withClient(
     const broker = world.cluster.broker(1);
     await broker.createTopic({ name: TP.topic, partitionCount: 1, replicationFactor: 1 });
     const client = await Client.connect(world);
-      await client.raw.ask('FindCoordinator', 3, { key: 'pay', keyType: 1 });
-      await client.raw.ask('FindCoordinator', 3, { key: 'billing', keyType: 0 });
+    await client.raw.ask('FindCoordinator', 3, { key: 'pay', keyType: 1 });
+    await client.raw.ask('FindCoordinator', 3, { key: 'billing', keyType: 0 });
     await pause(world.simulation, 500);
     await script(client, { ...world, committed: () => valuesIn(broker, TP) });
   });

@@ -195,7 +195,6 @@ describe('the broker', () => {
       await sleep(61_000);
       expect(await valuesIn(broker)).toHaveLength(2);
     }));
-
 });
 
 describe('permissions', () => {

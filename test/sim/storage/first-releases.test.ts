@@ -76,17 +76,19 @@ async function expectData(world: World, { topics, groups }: Stored): Promise<voi
   }
 }
 
-test.each(['ac51eae', '3c4b02e'])('a cluster of %s migrates, and survives a power failure', (commit) =>
-  withStored(commit, async (world, stored) => {
-    const { cluster } = world;
-    await start(world, cluster.ids);
-    await expectData(world, stored);
-    expect(cluster.node(1).memberParts.metadata.image.level).toBe(BASE_LEVEL);
-    for (const id of cluster.ids) cluster.kill(id, 'power');
-    expect((await metaOf(world, 1)).formatVersion).toBe(BASE_FORMAT);
-    await start(world, cluster.ids);
-    await expectData(world, stored);
-  }),
+test.each(['ac51eae', '3c4b02e'])(
+  'a cluster of %s migrates, and survives a power failure',
+  (commit) =>
+    withStored(commit, async (world, stored) => {
+      const { cluster } = world;
+      await start(world, cluster.ids);
+      await expectData(world, stored);
+      expect(cluster.node(1).memberParts.metadata.image.level).toBe(BASE_LEVEL);
+      for (const id of cluster.ids) cluster.kill(id, 'power');
+      expect((await metaOf(world, 1)).formatVersion).toBe(BASE_FORMAT);
+      await start(world, cluster.ids);
+      await expectData(world, stored);
+    }),
 );
 
 test('a broker does not migrate its directory while an old broker runs', () =>

@@ -71,12 +71,18 @@ async function stopAndStart(run: Run, old: string, current: string): Promise<voi
 /** Runs `upgrade` on a cluster of 0.12.0 under load, and checks that it keeps everything. */
 async function fromOld(old: string, upgrade: (run: Run) => Promise<void>): Promise<string> {
   const commands = new Map<number, string>();
-  await using cluster = await ClusterProcesses.start({ commandOf: (id) => commands.get(id) ?? old });
+  await using cluster = await ClusterProcesses.start({
+    commandOf: (id) => commands.get(id) ?? old,
+  });
   const env = { FLOTILLA_BROKERS: cluster.urls.join(',') };
   const outputOf = async (lines: readonly string[]): Promise<string[]> => {
     const outputs: string[] = [];
     for (const line of lines) {
-      const { code, stdout, stderr } = await flotilla(line.split(' '), { command: old, env, input: 'a\nb\n' });
+      const { code, stdout, stderr } = await flotilla(line.split(' '), {
+        command: old,
+        env,
+        input: 'a\nb\n',
+      });
       assert.equal(code, 0, `${line}: ${stderr}`);
       outputs.push(String(stdout));
     }

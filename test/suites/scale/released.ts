@@ -34,10 +34,7 @@ export function releaseAt(name: string): Release {
 /**
  * Returns the path of the release's CLI entry point. Builds the release first if it is not cached.
  */
-export function commandOf(
-  { commit }: Release,
-  tell: (line: string) => void,
-): string {
+export function commandOf({ commit }: Release, tell: (line: string) => void): string {
   const directory = keptPath(`flotilla-releases/${commit}`);
   const main = join(directory, MAIN);
   if (existsSync(main)) return main;

@@ -128,17 +128,17 @@ async function upgrade(
   const { violations, figures } = await history.check();
   assertNone(violations);
   for (const nodeId of cluster.nodeIds) supervisors?.assertNoCrash(nodeId);
-    await cluster.stopBroker(1);
-    const { configPath } = cluster.place(1);
-    const start = ['broker', 'start', '--config', configPath, ...(supervisors?.args ?? [])];
-    const old = spawnSync(process.execPath, [released, ...start], {
-      encoding: 'utf8',
-      timeout: REFUSAL_MS_MAX,
-    });
-    const said = `${old.stdout}${old.stderr}`;
-    if (old.status !== 1 || !said.includes('has format version')) {
-      throw new Error(`${commit} did not reject the data of a finalized upgrade: ${said}`);
-    }
+  await cluster.stopBroker(1);
+  const { configPath } = cluster.place(1);
+  const start = ['broker', 'start', '--config', configPath, ...(supervisors?.args ?? [])];
+  const old = spawnSync(process.execPath, [released, ...start], {
+    encoding: 'utf8',
+    timeout: REFUSAL_MS_MAX,
+  });
+  const said = `${old.stdout}${old.stderr}`;
+  if (old.status !== 1 || !said.includes('has format version')) {
+    throw new Error(`${commit} did not reject the data of a finalized upgrade: ${said}`);
+  }
   const where = isSupervised ? ` on ${machines} machines` : '';
   return (
     `${brokers} brokers${where} upgraded from ${commit} to this release, rolled back, and upgraded again under load: ` +

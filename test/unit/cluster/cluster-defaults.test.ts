@@ -48,9 +48,7 @@ test('something is deleted exactly if this broker and a majority would delete it
     fc.property(limit, others, fc.nat(5), (own, peers, age) => {
       const deletes = (ms: number): boolean => ms >= 0 && age > ms;
       const votes = 1 + peers.filter((peer) => deletes(peer.limit)).length;
-      expect(deletes(agreed(own, peers))).toBe(
-        deletes(own) && votes > (peers.length + 1) / 2,
-      );
+      expect(deletes(agreed(own, peers))).toBe(deletes(own) && votes > (peers.length + 1) / 2);
     }),
   );
 });
@@ -65,9 +63,7 @@ test('a machine votes to delete only if all of its brokers would', async () => {
       const all = [{ limit: own, machine: 0 }, ...peers];
       const machines = new Set(all.map(({ machine }) => machine));
       const against = new Set(all.filter((one) => !deletes(one.limit)).map((one) => one.machine));
-      expect(deletes(agreed(own, peers))).toBe(
-        deletes(own) && against.size < machines.size / 2,
-      );
+      expect(deletes(agreed(own, peers))).toBe(deletes(own) && against.size < machines.size / 2);
     }),
   );
 });

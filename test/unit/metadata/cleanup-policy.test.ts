@@ -5,16 +5,12 @@ import { describe, expect, it } from 'vitest';
 import { Metadata } from './samples.ts';
 
 describe('cleanup.policy', () => {
-  it.each(['compact', 'compact,delete', 'delete, compact', ''])(
-    'can be set to "%s"',
-    (policy) => {
-      const configs = { 'cleanup.policy': policy };
-      const upgraded = Metadata.upgraded(3);
-      upgraded.create('new', 1, 3, configs);
-      expect(upgraded.image.topic('new')?.configs.get('cleanup.policy')).toBe(policy);
-    },
-  );
-
+  it.each(['compact', 'compact,delete', 'delete, compact', ''])('can be set to "%s"', (policy) => {
+    const configs = { 'cleanup.policy': policy };
+    const upgraded = Metadata.upgraded(3);
+    upgraded.create('new', 1, 3, configs);
+    expect(upgraded.image.topic('new')?.configs.get('cleanup.policy')).toBe(policy);
+  });
 });
 
 describe('min.compaction.lag.ms and max.compaction.lag.ms', () => {

@@ -4,7 +4,11 @@
 // written, the resulting metadata image, and the errors.
 import { describe, expect, it } from 'vitest';
 import { MetadataImage } from '../../../src/metadata/metadata-image.ts';
-import { BASE_LEVEL, formatOfLevel, METADATA_LEVEL } from '../../../src/metadata/metadata-feature-level.ts';
+import {
+  BASE_LEVEL,
+  formatOfLevel,
+  METADATA_LEVEL,
+} from '../../../src/metadata/metadata-feature-level.ts';
 import { encodeRecord, MetadataTooNew } from '../../../src/metadata/records.ts';
 import type { WantedMove } from '../../../src/metadata/membership-requests.ts';
 import {
@@ -100,7 +104,13 @@ describe('the metadata level (feature version)', () => {
     const metadata = new Metadata(1);
     metadata.handle(register(1));
     const name = SCHEDULE_TOPIC;
-    metadata.handle({ kind: 'create-topic', name, topicId: idOf(1), replicationFactor: 1, isInternal: true });
+    metadata.handle({
+      kind: 'create-topic',
+      name,
+      topicId: idOf(1),
+      replicationFactor: 1,
+      isInternal: true,
+    });
     for (const request of [TO_BASE, FINALIZE])
       expect(metadata.refusal(request).error).toBe('POLICY_VIOLATION');
     metadata.handle({ kind: 'delete-topic', name });

@@ -149,7 +149,6 @@ describe('a missing segment', () => {
     expect(images.length).toBeGreaterThan(30);
     for (const image of images) await openLog(image);
   });
-
 });
 
 /** The crashed log as a directory of format 1 has it, without a `newest-` file. */

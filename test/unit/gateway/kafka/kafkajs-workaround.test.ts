@@ -59,7 +59,6 @@ describe('the single broker that is reported to kafkajs as the leader of all par
       expect(leaderOf(clusterOf(4, [leader]), { clientId })).not.toBe(leader);
     }
   });
-
 });
 
 describe('Metadata', () => {
