@@ -20,7 +20,7 @@ const SETUP = [
   'consume table -g billing -o start -n 2',
   'acl add ada read topic table',
 ];
-const QUERIES = ['consume table -o start -e', 'acl list --json', 'group describe billing'];
+const QUERIES = ['consume table -o start -e', 'acl list --json'];
 
 interface Run {
   readonly cluster: ClusterProcesses;
@@ -99,6 +99,7 @@ async function fromOld(old: string, upgrade: (run: Run) => Promise<void>): Promi
   const { violations, figures } = await history.check();
   assertNone(violations);
   assert.deepEqual(await outputOf(QUERIES), before);
+  assert.match(String(await outputOf(['group describe billing'])), /^table +0 +2 +2 /m);
   return `${showCount(figures.acknowledged)} records acknowledged, 0 lost, and ${await runTransactions(cluster)}`;
 }
 
