@@ -36,7 +36,7 @@ import {
   REPLACES,
   type Stored,
 } from './records.ts';
-import { COUNT_MAX, messageBytesMax } from './validate-schedule-requests.ts';
+import { messageBytesMax } from './validate-schedule-requests.ts';
 import { keyFilter } from '../../record/key-filter.ts';
 
 export interface SchedulerModules extends DispatcherModules, CapacityModules {
@@ -61,6 +61,9 @@ const LATE_MS_MAX = 24 * 3_600_000;
 const READ_ROUNDS_MAX = 5;
 const NO_KEYS: ReadonlyMap<string, Uint8Array> = new Map();
 const LISTED_KEY_BYTES_MAX = 256;
+
+/** The index has no keys, so a list for some keys reads the records. */
+const SEARCHED_MAX = 10_000;
 
 export class Scheduler {
   readonly log: SchedulerLog;
@@ -401,7 +404,7 @@ export class Scheduler {
     await this.log.replica.confirmLeadership();
     const heaps = this.state.targetsOf(topicId).map(({ heap }) => heap);
     const total = heaps.reduce((sum, { size }) => sum + size, 0);
-    const entries = this.state.index.earliest(heaps, allowedKeys ? COUNT_MAX : limit);
+    const entries = this.state.index.earliest(heaps, allowedKeys ? SEARCHED_MAX : limit);
     const isAllowed = keyFilter(allowedKeys);
     const records: PendingRecord[] = [];
     for await (const [, record] of this.log.read(entries)) {
@@ -417,7 +420,13 @@ export class Scheduler {
         valueBytes: value?.length ?? 0,
       });
     }
-    return { total, records };
+    if (total > SEARCHED_MAX && allowedKeys && records.length < limit) {
+      throw new BrokerError(
+        'POLICY_VIOLATION',
+        'The topic has too many scheduled records to search them for the keys of this token; list them with one that may read all keys.',
+      );
+    }
+    return { total, records: records.toSorted((a, b) => a.dueMs - b.dueMs).slice(0, limit) };
   }
 }
 

@@ -2,7 +2,7 @@
 // the caller's arguments, the topic or other topics.
 // Method: simulated brokers, with the producer or the admin operations.
 import { describe, expect, test, vi } from 'vitest';
-import { cancelScheduled } from '../../../src/broker/admin-operation-registry.ts';
+import { cancelScheduled, listScheduled } from '../../../src/broker/admin-operation-registry.ts';
 import { SchedulerLog } from '../../../src/features/scheduling/scheduler-log.ts';
 import type { Producer } from '../../../src/client/types.ts';
 import { hostOf } from '../../../src/sim/sim-cluster.ts';
@@ -267,4 +267,21 @@ test('cluster health reports a record that its topic has rejected for minutes', 
     expect((await broker.clusterHealth()).reasons.join()).toMatch(/mails.*5 min overdue/);
     await broker.ask(cancelScheduled, { topic: TOPIC, requestId: '', ids: ['keyless'] });
     expect((await broker.clusterHealth()).reasons).toEqual([]);
+  }));
+
+test('a list for some keys finds records behind those of other keys, or says that it cannot', () =>
+  withMails({ brokers: 1 }, async ({ broker }) => {
+    // Keyless records spread over the six schedulers.
+    const addOthers = async (from: number, to: number): Promise<void> => {
+      for (let call = from; call < to; call += 1) {
+        await schedule(broker, 3_600_000, Array.from({ length: 1000 }, (_, at) => message(`${call}-${at}`)));
+      }
+    };
+    const allowedKeys = { prefixes: [], exact: ['ann'] };
+    const list = () => broker.ask(listScheduled, { topic: TOPIC, limit: 100, allowedKeys });
+    await schedule(broker, 7_200_000, [{ ...message('own'), key: new TextEncoder().encode('ann') }]);
+    await addOthers(0, 8);
+    expect((await list()).records).toMatchObject([{ id: 'own' }]);
+    await addOthers(8, 64);
+    await expect(list()).rejects.toMatchObject({ errorName: 'POLICY_VIOLATION' });
   }));
