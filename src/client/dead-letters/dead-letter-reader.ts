@@ -70,10 +70,15 @@ export class DeadLetterReader {
     return stored && failedRecordIn(groupType, stored);
   }
 
-  async originalOf({ hasRecord, fingerprint, source }: DeadLetter): Promise<Original> {
+  async originalOf(letter: DeadLetter): Promise<Original> {
+    const { hasRecord, fingerprint, source, sourceTimestamp } = letter;
     try {
       const record = await this.at(source);
-      if (!hasRecord) return record ?? 'gone';
+      if (!hasRecord) {
+        const isOther =
+          sourceTimestamp !== undefined && Number(sourceTimestamp) !== record?.timestampMs;
+        return record === undefined || isOther ? 'gone' : record;
+      }
       if (record !== undefined)
         return fingerprintOf(record) === fingerprint ? record : 'mismatched';
       return source.offset < (await this.endOf(source)) ? 'gone' : 'mismatched';

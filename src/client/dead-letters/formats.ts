@@ -59,6 +59,8 @@ export interface DeadLetter {
   readonly key: string | undefined;
   /** False if only the source topic has the record. */
   readonly hasRecord: boolean;
+  /** The failed record's timestamp as text, if a queue's dead letter has it. */
+  readonly sourceTimestamp?: string | undefined;
   /** A hash of the key and value. */
   readonly fingerprint: string;
   /** For a consumer group, the retry topic that a retry writes the record to. */
@@ -156,6 +158,7 @@ function shareLetterIn(record: RecordView, place: RecordLocation): DeadLetter | 
     reason: header('reason') ?? '',
     key: key === null ? undefined : decoder.decode(key.subarray(0, KEY_BYTES_SHOWN)),
     hasRecord: key !== null || value !== null || withoutShareHeaders(record).length > 0,
+    sourceTimestamp: textOf(record, SOURCE_TIMESTAMP_HEADER),
     fingerprint: fingerprintOf(record),
   };
 }

@@ -106,9 +106,11 @@ export class DeadLetterWriter {
       const record = destination.copiesRecord
         ? await this.recordOf(offset, unfinished, destination.topic)
         : undefined;
+      // Without a copy, the timestamp tells the record from one of a recreated topic.
+      const timestampMs = (record ?? (await source.recordAt(offset)))?.timestampMs;
       const bytes = (record?.key?.length ?? 0) + (record?.value?.length ?? 0);
       if (written.length > 0 && builder.sizeBytes + bytes > BATCH_BYTES_MAX) break;
-      builder.append(letterOf(source, offset, unfinished, record));
+      builder.append(letterOf(source, offset, unfinished, { record, timestampMs }));
       written.push(offset);
     }
     const batch = await compressedIfLarge(builder.finish());
@@ -157,7 +159,7 @@ function letterOf(
   { groupId, topic, partition, clock }: LetterSource,
   offset: number,
   unfinished: Unfinished,
-  record: RecordView | undefined,
+  { record, timestampMs }: { record: RecordView | undefined; timestampMs: number | undefined },
 ): NewRecord {
   const headerValues: Record<keyof typeof DEAD_LETTER_HEADERS, string | number> = {
     topic,
@@ -174,8 +176,8 @@ function letterOf(
   // If the record is itself a dead letter that was put back into the queue, drop its old
   // dead-letter headers.
   const kept = record?.headers.filter(({ key }) => !OWN_HEADERS.has(key)) ?? [];
-  if (record)
-    kept.push({ key: SOURCE_TIMESTAMP_HEADER, value: encoder.encode(String(record.timestampMs)) });
+  if (timestampMs !== undefined)
+    kept.push({ key: SOURCE_TIMESTAMP_HEADER, value: encoder.encode(String(timestampMs)) });
   const [key, value] = [record?.key ?? null, record?.value ?? null];
   return { key, value, headers: [...kept, ...own], timestampMs: Math.floor(clock.now()) };
 }

@@ -274,12 +274,18 @@ test('a list for some keys finds records behind those of other keys, or says tha
     // Keyless records spread over the six schedulers.
     const addOthers = async (from: number, to: number): Promise<void> => {
       for (let call = from; call < to; call += 1) {
-        await schedule(broker, 3_600_000, Array.from({ length: 1000 }, (_, at) => message(`${call}-${at}`)));
+        await schedule(
+          broker,
+          3_600_000,
+          Array.from({ length: 1000 }, (_, at) => message(`${call}-${at}`)),
+        );
       }
     };
     const allowedKeys = { prefixes: [], exact: ['ann'] };
     const list = () => broker.ask(listScheduled, { topic: TOPIC, limit: 100, allowedKeys });
-    await schedule(broker, 7_200_000, [{ ...message('own'), key: new TextEncoder().encode('ann') }]);
+    await schedule(broker, 7_200_000, [
+      { ...message('own'), key: new TextEncoder().encode('ann') },
+    ]);
     await addOthers(0, 8);
     expect((await list()).records).toMatchObject([{ id: 'own' }]);
     await addOthers(8, 64);
