@@ -31,7 +31,8 @@ import { rejectWriteToInternalTopic } from '../cluster/topic-errors.ts';
 import { entriesHere } from '../cluster/replicas/remote-entries.ts';
 import { RemoteBroker, type ForwardedOperations } from '../cluster/remote-broker.ts';
 import { RestoreActivity } from './restore-activity.ts';
-import { clusterHealthOf, type BrokerState } from './diagnostics/health/compute-cluster-health.ts';
+import { clusterHealthOf } from './diagnostics/health/compute-cluster-health.ts';
+import type { BrokerState } from './diagnostics/health/health-queries.ts';
 import type { GroupRouter } from '../features/groups/group-router.ts';
 import type { LeaderBalancer } from '../cluster/reassignments/leader-balancer.ts';
 import type {

@@ -3,10 +3,8 @@
 // Method: the test builds a metadata image, and tells simulated brokers the leader and in-sync
 // replicas of each partition.
 import { describe, expect, test } from 'vitest';
-import {
-  clusterHealthOf,
-  type HealthQueries,
-} from '../../../../../src/broker/diagnostics/health/compute-cluster-health.ts';
+import { clusterHealthOf } from '../../../../../src/broker/diagnostics/health/compute-cluster-health.ts';
+import type { HealthQueries } from '../../../../../src/broker/diagnostics/health/health-queries.ts';
 import { METADATA_PARTITION } from '../../../../../src/cluster/metadata/metadata-partition.ts';
 import type { MultiRaftHost } from '../../../../../src/host/multi-raft-host.ts';
 import { MetadataImage } from '../../../../../src/metadata/metadata-image.ts';

@@ -3,10 +3,8 @@
 // Method: calls the health checks directly, with made-up data about the other brokers.
 import { expect, it } from 'vitest';
 import { nodeId, type NodeId } from '../../../../../src/model/ids.ts';
-import {
-  clockReasons,
-  absenceReasons,
-} from '../../../../../src/broker/diagnostics/health/compute-cluster-health.ts';
+import { clockReasons } from '../../../../../src/broker/diagnostics/health/clock-skew.ts';
+import { absenceReasons } from '../../../../../src/broker/diagnostics/health/absent-brokers.ts';
 
 it('the health report lists each unavailable broker, with either the cause or a command that starts the broker', () => {
   const noTls = 'The broker at 10.0.0.3:9090 does not answer with TLS; set peer.ssl there too.';
