@@ -26,6 +26,7 @@ import type {
   TransactionResponseOf,
 } from './transaction/requests.ts';
 import type { AdminOperation } from './admin-operation-interface.ts';
+import type { Problem } from '../model/problem.ts';
 
 export type { ProducerIdentity } from '../model/transaction-types.ts';
 export type { FollowerProgress, ReplicaState } from '../model/replica-state.ts';
@@ -350,7 +351,43 @@ export type ReplicaDescription =
   | ({ readonly nodeId: NodeId; readonly isReachable: true } & ReplicaState)
   | { readonly nodeId: NodeId; readonly isReachable: false; readonly reason: string };
 
-export interface HealthWarning {
+/** Later versions add kinds. `unknown` is one for which a broker of 0.13.0 gives only the text. */
+type HealthKind =
+  | 'no-leader'
+  | 'under-replicated'
+  | 'replicas-missing'
+  | 'replica-failed'
+  | 'rack-shared'
+  | 'broker-down'
+  | 'broker-rejected'
+  | 'broker-lost'
+  | 'broker-unlinked'
+  | 'broker-silent'
+  | 'wrong-address'
+  | 'no-cluster'
+  | 'no-controller'
+  | 'voter-change'
+  | 'metadata-failed'
+  | 'metadata-behind'
+  | 'disk-full'
+  | 'largest-topics'
+  | 'compaction'
+  | 'clock-skew'
+  | 'archive'
+  | 'restore-stopped'
+  | 'schedule-overdue'
+  | 'recovering'
+  | 'recovery-delayed'
+  | 'recovery-incomplete'
+  | 'records-set-aside'
+  | 'no-response'
+  | 'more'
+  | 'unknown';
+
+export type HealthProblem = Problem<HealthKind>;
+
+/** A broker of 0.13.0 omits the kind and the subject. */
+export interface HealthWarning extends Partial<Pick<Problem, 'kind' | 'subject'>> {
   readonly text: string;
   /** A command that deals with it. */
   readonly command: string;
@@ -358,11 +395,11 @@ export interface HealthWarning {
 
 export interface ClusterHealth {
   readonly isHealthy: boolean;
-  /** Why the cluster is unhealthy, one sentence per reason. */
+  /** Why the cluster is unhealthy. Absent if it is healthy, or if the broker runs 0.13.0. */
+  readonly problems?: readonly HealthProblem[];
+  /** The `text` of each problem. */
   readonly reasons: readonly string[];
-  /**
-   * For each reason, a command that fixes it or shows details, or an empty string if there is none.
-   */
+  /** The `next` of each problem, or an empty string if it has none. */
   readonly commands?: readonly string[];
   /** What needs attention soon, but leaves the cluster healthy. Absent if there is nothing. */
   readonly warnings?: readonly HealthWarning[];

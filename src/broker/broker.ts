@@ -3,7 +3,6 @@
  * runs the request on a local replica (local-replicas.ts) or forwards it. A request is forwarded at
  * most once.
  */
-import { ADVISED_COMMAND } from '../model/parsed-messages.ts';
 import { messageOf } from '../base/error-message.ts';
 import { BrokerError } from '../model/errors.ts';
 import { offset, term, type NodeId, type Offset, type Uuid } from '../model/ids.ts';
@@ -460,11 +459,8 @@ export class Broker implements LocalBroker {
     try {
       const metadata = { topic: METADATA_TOPIC, partition: 0 };
       const { role, fault } = await this.stateOfReplica(nodeId, metadata);
-      // Advise a restart, unless the fault message already suggests a repair command (`npx flotilla
-      // ...`). For example, a log that was corrupt at startup needs that command, and a restart
-      // would not help.
-      if (role !== 'failed' || fault?.includes(ADVISED_COMMAND) !== false) return fault;
-      return `it no longer receives metadata updates, so it hands its partitions to other brokers: ${fault}; start it again`;
+      if (role !== 'failed' || fault === undefined) return fault;
+      return `it no longer receives metadata updates, so it hands its partitions to other brokers: ${fault}`;
     } catch (error) {
       const hasFailed = error instanceof BrokerError && error.errorName === 'KAFKA_STORAGE_ERROR';
       return hasFailed ? error.message : undefined;

@@ -204,7 +204,10 @@ export class LocalReplicas implements OwnReplicas {
     const { replica } = this.find(tp);
     const state = describeReplica(replica, this.options.tickMs);
     if (state.fault === undefined) return state;
-    return { ...state, fault: `${state.fault}${this.adviceFor(replica.key)}` };
+    const needsRestart =
+      state.role === 'failed' && replica.key === partitionKey(METADATA_PARTITION);
+    const advice = this.adviceFor(replica.key) || (needsRestart ? '; start it again' : '');
+    return { ...state, fault: `${state.fault}${advice}` };
   }
 
   replicaOf(tp: TopicPartition): Replica {

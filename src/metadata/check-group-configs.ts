@@ -6,7 +6,6 @@ import { type BrokerConfig, configValue } from '../config/resolved-config.ts';
 import { createDeadLetterTopic } from '../model/dead-letter-topic.ts';
 import { BrokerError } from '../model/errors.ts';
 import type { GroupConfigEntry } from '../model/group-configs.ts';
-import { NO_SUCH_TOPIC } from '../model/parsed-messages.ts';
 import { defaultOf, GROUP_SETTINGS, compute } from './group-configs.ts';
 import { changedConfigs, type MetadataImage } from './metadata-image.ts';
 import { topicConfigOf } from './topic-configs.ts';
@@ -97,7 +96,7 @@ function checkDeadLetterTopic(name: string, { image, broker }: ConfigContext): v
   if (topic === undefined) {
     if (broker.errorsDeadletterqueueAutoCreateTopicsEnable) return;
     throw invalid(
-      `${NO_SUCH_TOPIC} ${name} for dead letters; create it: ${createDeadLetterTopic(name)}`,
+      `There is no topic ${name} for dead letters; create it: ${createDeadLetterTopic(name)}`,
     );
   }
   if (topicConfigOf(topic.configs, broker).errorsDeadletterqueueGroupEnable) return;

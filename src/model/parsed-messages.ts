@@ -16,20 +16,9 @@ export const OTHER_USER = 'cannot change its user';
 /** Follows the rejection of a password by a broker whose metadata may be out of date. */
 export const NEW_PASSWORD = '; if the password is new';
 
-/** A replica's fault has the form "the problem; how to fix it" if there is advice. */
-export const ADVICE_SEPARATOR = '; ';
-/** Begins the command in such advice. */
-export const ADVISED_COMMAND = 'npx flotilla';
-
 /** A broker rejects a peer whose data directory differs from the one that it remembers. */
 export const WIPED = 'wiped or replaced';
 
 /** Why a partition's leader delivers no records to a share group. */
 export const DEAD_LETTERS_OF = 'Dead letters of ';
 export const RECORD_LOCKS_LIMIT = 'share.partition.max.record.locks';
-
-/** The reasons of a health report that `doctor` relates to its own checks. */
-export const MISSING_REPLICA = 'is missing its replica on broker ';
-export const MISSING_REPLICAS = 'are missing their replicas on broker ';
-export const clockReasonPrefix = (broker: number): string => `The clock of broker ${broker} `;
-export const faultReasonPrefix = (broker: number): string => `Broker ${broker}, `;

@@ -2,7 +2,6 @@
  * Filters a batch by key. As after compaction, the remaining records keep their offsets, and
  * the batch keeps its offset range.
  */
-import { TOKEN_KEYS } from '../model/parsed-messages.ts';
 import { MalformedBytes } from '../base/byte-reader.ts';
 import {
   attributesAt,
@@ -239,7 +238,7 @@ export function keyNotAllowed(topic: string, { prefixes, exact }: AllowedKeys): 
   ];
   return new BrokerError(
     'TOPIC_AUTHORIZATION_FAILED',
-    `This ${TOKEN_KEYS} of ${topic} that ${conditions.join(', or ')}.`,
+    `This token is for keys of ${topic} that ${conditions.join(', or ')}.`,
   );
 }
 

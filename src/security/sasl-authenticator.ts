@@ -2,7 +2,6 @@
  * Combines the SASL mechanisms that a broker offers. It also implements the behavior that is common
  * to all of them: delaying the response to a failed login, and limiting how long a login lasts.
  */
-import { NEW_PASSWORD } from '../model/parsed-messages.ts';
 import type {
   Authentication,
   ClientOrigin,
@@ -134,7 +133,7 @@ class Attempt implements SaslExchange {
       if (stale === undefined) throw error;
       throw new BrokerError(
         'LEADER_NOT_AVAILABLE',
-        `${error.message} ${stale}${NEW_PASSWORD}, try another broker.`,
+        `${error.message} ${stale}; if the password is new, try another broker.`,
       );
     }
   }

@@ -14,7 +14,6 @@ import * as moves from '../../src/metadata/reassignment-reasons.ts';
 import { TOPIC_SETTING_NAMES } from '../../src/metadata/topic-configs.ts';
 import { nodeId } from '../../src/model/ids.ts';
 import * as leaveReasons from '../../src/model/leave-reasons.ts';
-import * as parsedMessages from '../../src/model/parsed-messages.ts';
 import { readJson, textFiles } from '../tidy/sources.ts';
 
 const FILE = new URL('released-names.txt', import.meta.url);
@@ -64,9 +63,7 @@ function protobufNames(object: protobuf.ReflectionObject): string[] {
 
 function messages(): string[] {
   const [one, two] = [nodeId(1), nodeId(2)];
-  const parts = Object.entries({ ...parsedMessages, ...leaveReasons }).map(
-    ([name, part]) => `message ${name} "${typeof part === 'string' ? part : part(one)}"`,
-  );
+  const parts = Object.entries(leaveReasons).map(([name, part]) => `message ${name} "${part}"`);
   const moveReasons = [
     moves.BALANCE_REASON,
     moves.leaveReason(one),

@@ -296,21 +296,21 @@ export function clusterHealthToWire(
     reasons: [...health.reasons],
     commands: [...(health.commands ?? [])],
     warnings: [...(health.warnings ?? [])],
+    problems: [...(health.problems ?? [])],
   };
 }
 
 export function clusterHealthFromWire(
   wire: flotilla.v1.ClusterHealthResponse.$Properties,
 ): ClusterHealth {
-  const warnings = wire.warnings?.map((one) => ({
-    text: one.text ?? '',
-    command: one.command ?? '',
-  }));
+  // The decoder leaves out what has its default value, and no text is empty.
+  const { commands, warnings, problems } = wire as Partial<ClusterHealth>;
   return {
     isHealthy: wire.isHealthy ?? false,
+    ...(problems?.length && { problems: problems.map((one) => ({ ...one })) }),
     reasons: wire.reasons ?? [],
-    ...(wire.commands?.length ? { commands: wire.commands } : {}),
-    ...(warnings?.length ? { warnings } : {}),
+    ...(commands?.length && { commands }),
+    ...(warnings?.length && { warnings: warnings.map((one) => ({ ...one })) }),
     brokersConnected: count(wire.brokersConnected),
     brokersKnown: count(wire.brokersKnown),
     partitions: count(wire.partitions),

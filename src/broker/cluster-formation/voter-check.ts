@@ -84,7 +84,7 @@ export async function checkVoters(
       if (witness !== undefined) {
         if (!wasRejected) await replaceFile(disk, dataDir, FORMAT_REJECTED, new Uint8Array(0));
         wasRejected = true;
-        const reason = `Broker ${witness.nodeId} already knows broker ${meta.nodeId} with another data directory, so this disk was ${WIPED} and must not vote.`;
+        const reason = `Broker ${witness.nodeId} already knows broker ${meta.nodeId} with another data directory, so this disk was wiped or replaced and must not vote.`;
         modules.waiting([reason, ADVICE]);
       } else if (
         silent.length > 0 &&

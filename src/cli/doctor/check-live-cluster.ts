@@ -6,8 +6,8 @@ import { mapConcurrently } from '../../base/map-concurrently.ts';
 import type {
   BrokerDescription,
   ClusterDescription,
-  ClusterHealth,
   BrokerApi,
+  HealthProblem,
 } from '../../api/broker-api.ts';
 import { messageOf } from '../../base/error-message.ts';
 import {
@@ -32,13 +32,8 @@ import {
   type TransactionsView,
 } from '../../broker/diagnostics/health/list-open-transactions.ts';
 import { adviceFor } from '../../broker/diagnostics/health/transaction-advice.ts';
-import {
-  clockReasonPrefix,
-  faultReasonPrefix,
-  MISSING_REPLICA,
-  MISSING_REPLICAS,
-} from '../../model/parsed-messages.ts';
 import { readAvailable } from '../partial-result.ts';
+import { healthProblemsOf } from '../../api/wire/old-sentences.ts';
 
 const RESPONSE_MS_MAX = 5000;
 const CONCURRENT_REQUESTS_MAX = 16;
@@ -64,10 +59,11 @@ export async function examineCluster(options: BrokerOption): Promise<Check[]> {
     );
     const kafka = await some(inOrder(kafkaAddressesFor(cluster, self.addresses)), examineKafkaPort);
     const found = asked.flatMap(({ answer }) => (answer === undefined ? [] : [answer]));
+    const problems = healthProblemsOf(health);
     const checks = [
-      ...healthChecks(health),
-      ...(health.warnings ?? []).map(({ text, command }) =>
-        problem({ name: 'health' }, text, command),
+      ...healthChecks(problems),
+      ...(health.warnings ?? []).map(({ text, command, ...about }) =>
+        problem({ name: 'health', ...about }, text, command),
       ),
       ...groupChecks(groups),
       ...(await client
@@ -84,7 +80,7 @@ export async function examineCluster(options: BrokerOption): Promise<Check[]> {
       ),
     ];
     const away = cluster.brokers.filter((one) => !one.isConnected).map(({ nodeId }) => nodeId);
-    return markConsequences(checks, { away, reasons: health.reasons });
+    return markConsequences(checks, { away, problems });
   });
 }
 
@@ -92,10 +88,12 @@ function notRun(name: string): (error: unknown) => Check[] {
   return (error) => [unknown({ name }, `The ${name} check did not run: ${sentenceOf(error)}`)];
 }
 
-function healthChecks({ reasons, commands = [] }: ClusterHealth): Check[] {
+function healthChecks(problems: readonly HealthProblem[]): Check[] {
   const where = { name: 'health' };
-  if (reasons.length === 0) return [ok(where, 'The cluster is healthy.')];
-  return reasons.map((reason, at) => problem(where, reason, commands[at] || undefined));
+  if (problems.length === 0) return [ok(where, 'The cluster is healthy.')];
+  return problems.map(({ kind, subject, text, next }) =>
+    problem({ ...where, kind, subject }, text, next),
+  );
 }
 
 interface CheckContext {
@@ -216,7 +214,7 @@ interface KnownCauses {
   /** The brokers that neither this command nor the other brokers can reach. */
   readonly away: readonly number[];
   /** The problems that the cluster health report lists. */
-  readonly reasons: readonly string[];
+  readonly problems: readonly HealthProblem[];
 }
 
 /**
@@ -229,27 +227,28 @@ export function markConsequences(checks: readonly Check[], causes: KnownCauses):
   );
 }
 
-function isExplained({ name, broker, finding }: Check, { away, reasons }: KnownCauses): boolean {
-  const isReported = (...words: readonly string[]): boolean =>
-    reasons.some((reason) => words.every((word) => reason.includes(word)));
-  switch (name) {
-    case 'health':
-      // Treat a "missing replica" failure as a duplicate. It is caused by a problem with a broker,
-      // and the health report already lists that problem.
-      return finding.includes(MISSING_REPLICA) || finding.includes(MISSING_REPLICAS);
+function isExplained({ kind, subject, broker }: Check, { away, problems }: KnownCauses): boolean {
+  const isReported = (cause: HealthProblem['kind']): boolean =>
+    problems.some((one) => one.kind === cause && one.subject === subject);
+  switch (kind) {
+    case 'replicas-missing':
+      // The health report uses this kind only if it also lists the problem of the broker.
+      return true;
     case 'retention':
     case 'transactions':
     case 'websocket':
     case 'kafka-port':
       return broker !== undefined && away.includes(broker);
     case 'ready':
-      return reasons.length > 0;
+      return problems.length > 0;
     case 'clock':
-      return broker !== undefined && isReported(clockReasonPrefix(broker));
+      return isReported('clock-skew');
     case 'disk-space':
-      return broker !== undefined && isReported(faultReasonPrefix(broker), ' disk ');
+      return isReported('disk-full');
     case 'settings':
-      return isReported(finding.slice(0, finding.indexOf(' ')));
+      return (
+        subject === 'setting remote.storage.url' && problems.some((one) => one.kind === 'archive')
+      );
     default:
       return false;
   }

@@ -1,18 +1,17 @@
 /** The result of one `flotilla doctor` check. */
 import { countOf } from '../../base/format-units.ts';
 import { oneLine, renderTable } from '../output/table.ts';
+import { brokerSubject, type Problem } from '../../model/problem.ts';
 
-export interface Check {
+export interface Check extends Problem {
   /** The name of the check. It never changes, so that scripts can match on it. */
   readonly name: string;
   readonly broker?: number;
   readonly isOk: boolean;
   /** Set if the check could not be made. `isOk` is then false. */
   readonly isUnknown?: true;
-  /** What the check found, in one sentence. */
+  /** The same as `text`, under the name that scripts know. */
   readonly finding: string;
-  /** The suggested fix, unless the finding already includes it. */
-  readonly next?: string;
   /**
    * Set if this problem is a consequence of another problem, whose check result contains the
    * suggested fix.
@@ -20,14 +19,17 @@ export interface Check {
   readonly isConsequence?: true;
 }
 
-type Where = Pick<Check, 'name' | 'broker'>;
+/** The kind is the name, and the subject is the broker or the cluster, unless they are given. */
+type Where = Pick<Check, 'name' | 'broker'> & Partial<Pick<Problem, 'kind' | 'subject'>>;
 
 export function ok(where: Where, finding: string): Check {
-  return { ...where, isOk: true, finding };
+  const { name, broker, kind = name } = where;
+  const { subject = broker === undefined ? 'cluster' : brokerSubject(broker) } = where;
+  return { ...where, isOk: true, finding, kind, subject, text: finding };
 }
 
 export function problem(where: Where, finding: string, next?: string): Check {
-  return { ...where, isOk: false, finding, ...(next === undefined ? {} : { next }) };
+  return { ...ok(where, finding), isOk: false, ...(next === undefined ? {} : { next }) };
 }
 
 export function unknown(where: Where, finding: string, next?: string): Check {

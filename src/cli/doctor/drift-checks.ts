@@ -118,7 +118,7 @@ function checkSettings(brokers: readonly SelfDescription[]): Check[] {
   if (differing.length === 0) return [ok(where, 'All brokers have the same settings.')];
   return differing.map(({ name, values }) =>
     problem(
-      where,
+      { ...where, subject: `setting ${name}` },
       `${name} differs: ${shown(values)}.`,
       `set ${name} to one value in the configuration of all brokers, and restart them one at a time.`,
     ),

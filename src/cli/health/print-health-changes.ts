@@ -3,7 +3,7 @@
  * first response, so it keeps working if the broker it first contacted goes down.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { BrokerApi, ClusterHealth } from '../../api/broker-api.ts';
+import type { BrokerApi, ClusterHealth, HealthProblem } from '../../api/broker-api.ts';
 import { brokerUrl, schemeOf } from '../../client/connection/broker-url.ts';
 import { withCluster } from '../connect/broker-urls.ts';
 import { mayReadAgain, retrying, retryingAtStart } from '../connect/cluster-client.ts';
@@ -13,6 +13,7 @@ import { withCommandName } from '../output/command-name.ts';
 import type { ReadingOptions } from '../output-options.ts';
 import { writeOutput } from '../output/stdout.ts';
 import { oneLine } from '../output/table.ts';
+import { healthProblemsOf } from '../../api/wire/old-sentences.ts';
 
 const POLL_MS = 1000;
 
@@ -35,12 +36,11 @@ export async function watchHealth(
     );
     client.addFallbacks(first.urls);
     const read = () => client.poll((broker) => broker.clusterHealth()).catch(unanswered);
-    let shown: ClusterHealth | undefined;
+    const changes = new HealthChanges(options);
     let health = first.health;
     while (!interrupted.aborted) {
-      const change = showChange(shown, health, options);
+      const change = changes.show(health);
       await writeOutput(options.format === 'json' ? change : withCommandName(change));
-      shown = health;
       await sleep(POLL_MS, undefined, { signal: interrupted }).catch(() => undefined);
       health = (await orAborted(read(), interrupted)) ?? health;
     }
@@ -57,9 +57,11 @@ async function checkHealth(broker: BrokerApi, scheme: 'ws' | 'wss'): Promise<See
 
 function unanswered(error: Error): ClusterHealth {
   if (!mayReadAgain(error)) throw error;
+  const text = `${error.message.replace(/\.$/, '')}.`;
   return {
     isHealthy: false,
-    reasons: [`${error.message.replace(/\.$/, '')}.`],
+    problems: [{ kind: 'no-response', subject: 'cluster', text }],
+    reasons: [text],
     brokersConnected: 0,
     brokersKnown: 0,
     partitions: 0,
@@ -68,36 +70,48 @@ function unanswered(error: Error): ClusterHealth {
   };
 }
 
-/**
- * Formats the difference between two health reports. Returns an empty string if nothing has
- * changed.
- */
-export function showChange(
-  before: ClusterHealth | undefined,
-  after: ClusterHealth,
-  { format }: Pick<ReadingOptions, 'format'>,
-  time = new Date().toISOString(),
-): string {
-  const appeared = missingIn(before?.reasons ?? [], after.reasons);
-  const over = missingIn(after.reasons, before?.reasons ?? []);
-  const hasTurned = before?.isHealthy !== after.isHealthy;
-  if (!hasTurned && appeared.length === 0 && over.length === 0) return '';
-  if (format === 'json') return `${JSON.stringify({ time, ...after, appeared, over })}\n`;
-  return [
-    ...(hasTurned ? [after.isHealthy ? 'healthy' : 'unhealthy'] : []),
-    ...appeared.map((reason) => `new   ${reason}`),
-    ...over.map((reason) => `over  ${reason}`),
-  ]
-    .map((line) => `${time}  ${oneLine(line)}\n`)
-    .join('');
+/** Reports each problem once when it appears, and once, with the same text, when it is over. */
+export class HealthChanges {
+  private readonly isJson: boolean;
+  private isHealthy: boolean | undefined;
+  private open: readonly HealthProblem[] = [];
+
+  constructor({ format }: Pick<ReadingOptions, 'format'>) {
+    this.isJson = format === 'json';
+  }
+
+  /** Returns an empty string if nothing has changed since the last report. */
+  show(health: ClusterHealth, time = new Date().toISOString()): string {
+    const problems = healthProblemsOf(health);
+    const added = problems.filter((one) => !isAmong(this.open, one));
+    const ended = this.open.filter((one) => !isAmong(problems, one) && !mayHide(problems, one));
+    const hasTurned = this.isHealthy !== health.isHealthy;
+    this.isHealthy = health.isHealthy;
+    this.open = [...this.open.filter((one) => !ended.includes(one)), ...added];
+    if (!hasTurned && added.length === 0 && ended.length === 0) return '';
+    const [appeared, over] = [added.map(({ text }) => text), ended.map(({ text }) => text)];
+    if (this.isJson) return `${JSON.stringify({ time, ...health, appeared, over })}\n`;
+    return [
+      ...(hasTurned ? [health.isHealthy ? 'healthy' : 'unhealthy'] : []),
+      ...appeared.map((text) => `new   ${text}`),
+      ...over.map((text) => `over  ${text}`),
+    ]
+      .map((line) => `${time}  ${oneLine(line)}\n`)
+      .join('');
+  }
 }
 
-/**
- * Returns the reasons that are not in `known`. The comparison ignores the copy progress (such as
- * "40 % copied"), which changes constantly.
- */
-function missingIn(known: readonly string[], reasons: readonly string[]): string[] {
-  const withoutProgress = (reason: string) => reason.replace(/, \d+ % copied/, '');
-  const seen = new Set(known.map(withoutProgress));
-  return reasons.filter((reason) => !seen.has(withoutProgress(reason)));
+function isAmong(problems: readonly HealthProblem[], { kind, subject }: HealthProblem): boolean {
+  return problems.some((one) => one.kind === kind && one.subject === subject);
+}
+
+/** True if a report with these problems is incomplete, so that `absent` may still last. */
+function mayHide(problems: readonly HealthProblem[], absent: HealthProblem): boolean {
+  if (absent.kind === 'no-response') return false;
+  return problems.some(
+    ({ kind, subject }) =>
+      kind === 'no-response' ||
+      kind === 'more' ||
+      (kind === 'broker-silent' && subject === absent.subject),
+  );
 }

@@ -8,7 +8,6 @@
 import type { GroupConfig } from '../../metadata/group-configs.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
-import { DEAD_LETTERS_OF } from '../../model/parsed-messages.ts';
 import { backoffMs, sleep } from '../../platform/timers.ts';
 import type { Clock } from '../../platform/clock.ts';
 import { BatchBuilder, type NewRecord } from '../../record/batch-builder.ts';
@@ -131,7 +130,7 @@ export class DeadLetterWriter {
 
   private report(error: unknown): void {
     const why = error instanceof BrokerError ? error.message : String(error);
-    const obstacle = `${DEAD_LETTERS_OF}${showTopicPartition(this.source)} cannot be written: ${why}`;
+    const obstacle = `Dead letters of ${showTopicPartition(this.source)} cannot be written: ${why}`;
     if (this.obstacle === undefined) this.source.failed(obstacle);
     this.obstacle = obstacle;
   }

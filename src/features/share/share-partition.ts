@@ -12,7 +12,6 @@ import type { GroupConfig } from '../../metadata/group-configs.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { Uuid } from '../../model/ids.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
-import { RECORD_LOCKS_LIMIT } from '../../model/parsed-messages.ts';
 import type { Replica } from '../../partition/replica.ts';
 import type { Waiter } from '../../partition/delayed-fetches.ts';
 import { Condition } from '../../platform/timers.ts';
@@ -193,7 +192,7 @@ export class SharePartition implements Writer {
     const { delivery } = this;
     const limit = this.isCoordinatorFull
       ? 'while the coordinator is full; delay fewer records, delete unused groups, or raise peer.frame.max.bytes'
-      : `(${RECORD_LOCKS_LIMIT}); new ones wait for them`;
+      : `(share.partition.max.record.locks); new ones wait for them`;
     const full = `${delivery?.unfinished.size} records are unfinished, the maximum ${limit}.`;
     return (
       this.writeFault ?? this.letters?.obstacle ?? (delivery?.hasRoom === false ? full : undefined)

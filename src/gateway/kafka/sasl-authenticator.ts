@@ -7,7 +7,6 @@
  *
  * After a v0 handshake, the SASL messages are raw frames without a request header.
  */
-import { OTHER_USER } from '../../model/parsed-messages.ts';
 import { frameHeader } from '../../base/frame-assembler.ts';
 import { BrokerError, ERRORS } from '../../model/errors.ts';
 import type {
@@ -211,7 +210,7 @@ export class SaslAuthenticator {
     if (this.known !== undefined && this.known.name !== name) {
       throw new BrokerError(
         'SASL_AUTHENTICATION_FAILED',
-        `A connection ${OTHER_USER}; open a new connection to log in as another user.`,
+        `A connection cannot change its user; open a new connection to log in as another user.`,
       );
     }
     this.attempt = undefined;

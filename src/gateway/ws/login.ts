@@ -8,7 +8,6 @@
  * If the first login fails, the connection closes after the response. If re-authentication fails,
  * the client keeps its permissions until they expire.
  */
-import { OTHER_USER } from '../../model/parsed-messages.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type {
   Authentication,
@@ -161,7 +160,7 @@ export class Login {
     if (this.known !== undefined && this.known.name !== principal.name) {
       throw new BrokerError(
         'SASL_AUTHENTICATION_FAILED',
-        `A connection ${OTHER_USER}; open a new connection to log in as another user.`,
+        `A connection cannot change its user; open a new connection to log in as another user.`,
       );
     }
     this.remember(principal);

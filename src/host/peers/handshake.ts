@@ -14,7 +14,6 @@
  */
 import { messageOf } from '../../base/error-message.ts';
 import type { NodeId, Uuid } from '../../model/ids.ts';
-import { WIPED } from '../../model/parsed-messages.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { Connection } from '../../platform/network.ts';
 import { startPauseTolerantTimer } from '../../platform/pause-tolerant-timer.ts';
@@ -456,7 +455,7 @@ function faultOf(
   }
   if (isOtherDirectory(modules, hello)) {
     const directory = modules.expectedDirectory(hello.nodeId);
-    return `broker ${hello.nodeId} has data directory ${hello.directoryId}, but the cluster knows it with ${directory}; its disk was ${WIPED}. ${rejoinAdvice(hello.nodeId)}`;
+    return `broker ${hello.nodeId} has data directory ${hello.directoryId}, but the cluster knows it with ${directory}; its disk was wiped or replaced. ${rejoinAdvice(hello.nodeId)}`;
   }
   return modules.identities.faultOf(hello);
 }

@@ -7,7 +7,6 @@
  */
 import { isUuidText } from '../../base/kafka-uuid-base64url.ts';
 import { nodeId, NODE_ID_MAX, uuid, type NodeId, type Uuid } from '../../model/ids.ts';
-import { WIPED } from '../../model/parsed-messages.ts';
 import type { Disk } from '../../platform/disk.ts';
 import { decodeCheckedText, encodeCheckedText } from '../../storage/disk/checksummed-text-file.ts';
 import { readWholeFile, replaceFile } from '../../storage/disk/checksummed-binary-file.ts';
@@ -62,7 +61,7 @@ export class PeerIdentities {
     if (known.directoryId === identity.directoryId && known.formatId === identity.formatId)
       return undefined;
     return (
-      `broker ${identity.nodeId} has a different data directory than the cluster knows (the disk was ${WIPED}), ` +
+      `broker ${identity.nodeId} has a different data directory than the cluster knows (the disk was wiped or replaced), ` +
       `so it may not vote; the others keep working as a majority. ${rejoinAdvice(identity.nodeId)}`
     );
   }

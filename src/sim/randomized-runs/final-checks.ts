@@ -12,7 +12,6 @@ import { toleratedProblemsOf } from './tolerated-problems.ts';
 import { fetchCommitted } from './offset-commit-workload.ts';
 import { recordsOf, type ReadRecord } from './partition-history.ts';
 import { retireRemoved, settleMembers } from './random-membership-changes.ts';
-import { isSharedRackReason } from './scenarios/rack-failures.ts';
 import { catchUp } from './client-workload.ts';
 import { writeOnce } from './raw-writers.ts';
 import { checkRefusal, pause, type SwarmWorld } from './shared-simulation-state.ts';
@@ -105,12 +104,12 @@ async function problems(world: SwarmWorld): Promise<string[]> {
 
 async function problemsOf({ fleet }: SwarmWorld, id: number): Promise<string[]> {
   if (!fleet.isUp(id)) return ['not up'];
-  const health = await fleet.broker(id).clusterHealth();
+  const { problems = [] } = await fleet.broker(id).clusterHealth();
   // Ignore complaints about clock skew and shared racks, because the simulation never corrects the
   // clocks or rebalances the racks.
-  const reasons = health.reasons.filter(
-    (reason) => !/^The clocks? of broker/.test(reason) && !isSharedRackReason(reason),
-  );
+  const reasons = problems
+    .filter(({ kind }) => kind !== 'clock-skew' && kind !== 'rack-shared')
+    .map(({ text }) => text);
   return [...fleet.readiness(id), ...reasons];
 }
 

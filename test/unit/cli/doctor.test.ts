@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import type { SelfDescription } from '../../../src/broker/admin-operations/describe-local-broker.ts';
 import { brokerChecks, diskSpaceCheck } from '../../../src/cli/doctor/per-broker-checks.ts';
-import { type Check, renderChecks } from '../../../src/cli/doctor/check-result.ts';
+import { type Check, renderChecks, problem } from '../../../src/cli/doctor/check-result.ts';
 import { kafkaAddressesFor, markConsequences } from '../../../src/cli/doctor/check-live-cluster.ts';
 import { groupChecks } from '../../../src/cli/doctor/group-checks.ts';
 import { agreementChecks } from '../../../src/cli/doctor/drift-checks.ts';
@@ -170,13 +170,17 @@ test('an upgrade is in progress while a broker runs an older version with the sa
 test('doctor reports a problem once, with its fix, even if it makes several checks fail', () => {
   const down = 'Broker 3 cannot be reached.';
   const found: Check[] = [
-    { name: 'health', isOk: false, finding: down, next: 'systemctl start flotilla' },
-    { name: 'health', isOk: false, finding: 'orders/0 is missing its replica on broker 3.' },
-    { name: 'websocket', broker: 3, isOk: false, finding: 'It is not reachable', next: 'start it' },
-    { name: 'websocket', broker: 2, isOk: false, finding: 'A firewall', next: 'open it' },
-    { name: 'ready', broker: 1, isOk: false, finding: 'Broker 1 is not ready', next: 'see' },
+    problem({ name: 'health', kind: 'broker-down' }, down, 'systemctl start flotilla'),
+    problem({ name: 'health', kind: 'replicas-missing' }, 'Any words'),
+    problem({ name: 'websocket', broker: 3 }, 'It is not reachable', 'start it'),
+    problem({ name: 'websocket', broker: 2 }, 'A firewall', 'open it'),
+    problem({ name: 'ready', broker: 1 }, 'Broker 1 is not ready', 'see'),
+    problem({ name: 'clock', broker: 1 }, 'Its clock is wrong'),
   ];
-  const checks = markConsequences(found, { away: [3], reasons: [down] });
+  const checks = markConsequences(found, {
+    away: [3],
+    problems: [{ kind: 'clock-skew', subject: 'broker 1', text: 'Any words' }],
+  });
   expect(renderChecks(checks)).toContain(
     `\n2 problems:\n- ${down}\n  Next: systemctl start flotilla\n- A firewall\n  Next: open it\n`,
   );

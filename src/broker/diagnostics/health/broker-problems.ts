@@ -2,12 +2,10 @@
 import type { LeaderBlocker, UncompactedPartition } from '../../../api/views/brokers.ts';
 import { shellOperand } from '../../../base/shell-quoting.ts';
 import type { NodeId } from '../../../model/ids.ts';
-import { ADVICE_SEPARATOR, faultReasonPrefix } from '../../../model/parsed-messages.ts';
 import type { MetadataImage } from '../../../metadata/metadata-image.ts';
 import type { Growth } from '../../../metadata/internal-topic-growth.ts';
-import type { HealthWarning } from '../../../api/broker-api.ts';
+import type { HealthWarning, HealthProblem } from '../../../api/broker-api.ts';
 import type { Overdue } from '../../../features/scheduling/requests.ts';
-import type { Reason } from './unhealthy-partitions.ts';
 import {
   fillingDiskWarnings,
   fullDiskReasons,
@@ -15,9 +13,10 @@ import {
   type LargeTopic,
 } from './full-disk.ts';
 import type { ArchiveStatus } from '../../../api/archive-status.ts';
-import type { Asked, HealthQueries } from './health-queries.ts';
+import type { Asked, HealthQueries, BrokerState } from './health-queries.ts';
 import { clockReasons } from './clock-skew.ts';
 import { archiveReasons, stoppedRestoreReasons } from './archive-problems.ts';
+import { brokerSubject } from '../../../model/problem.ts';
 
 const OVERDUE_MS_MAX = 5 * 60_000;
 
@@ -28,27 +27,28 @@ const OVERDUE_MS_MAX = 5 * 60_000;
  */
 export async function stateReasons(
   brokers: readonly Asked[],
-  outOfSyncAndFull: readonly NodeId[],
+  outOfSyncAndFull: ReadonlyMap<NodeId, readonly LargeTopic[]>,
   image: MetadataImage,
   { stateOf }: HealthQueries,
-): Promise<{ problems: Reason[]; warnings: HealthWarning[] }> {
+): Promise<{ problems: HealthProblem[]; warnings: HealthWarning[] }> {
   const filling = new Map<NodeId, FillingDisk>();
   const ahead = new Map<NodeId, number>();
   const archives = new Map<NodeId, ArchiveStatus | undefined>();
-  const growths: Reason[] = [];
-  const copies: Reason[] = [];
+  const growths: HealthProblem[] = [];
+  const copies: HealthProblem[] = [];
   const delays = new Set<string>();
   const overdue: Overdue[] = [];
   const withoutRestore = new Set<NodeId>();
-  const disks = new Map<NodeId, readonly LargeTopic[]>();
-  for (const nodeId of outOfSyncAndFull) disks.set(nodeId, (await stateOf(nodeId))?.fullDisk ?? []);
+  const disks = new Map(outOfSyncAndFull);
   const obstacles = await reasonsOf(brokers, async (nodeId) => {
     // Ask twice, so that one pause of a busy broker does not make the cluster unhealthy.
     const state = (await stateOf(nodeId)) ?? (await stateOf(nodeId));
     if (state === undefined) {
       return {
+        kind: 'broker-silent',
+        subject: brokerSubject(nodeId),
         text: `Broker ${nodeId} did not respond, so its disk, clock and backup were not checked.`,
-        command: 'npx flotilla doctor',
+        next: 'npx flotilla doctor',
       };
     }
     archives.set(nodeId, state.archive);
@@ -66,11 +66,15 @@ export async function stateReasons(
     if (clockAheadMs !== undefined) ahead.set(nodeId, clockAheadMs);
     // Report the reason for rejected writes first, because a full disk also explains why compaction
     // fails.
-    if (obstacle !== undefined) return faultReason(nodeId, obstacle);
+    if (obstacle !== undefined) return faultReason(nodeId, obstacle, state);
     return uncompacted && compactionReason(nodeId, uncompacted);
   });
   const problems = [
-    ...Array.from(delays, (text) => ({ text })),
+    ...Array.from(delays, (text): HealthProblem => ({
+      kind: 'recovery-delayed',
+      subject: 'cluster',
+      text,
+    })),
     ...obstacles,
     ...fullDiskReasons(disks),
     ...copies,
@@ -85,54 +89,72 @@ export async function stateReasons(
 
 export async function reasonsOf(
   brokers: readonly Asked[],
-  ask: (nodeId: NodeId) => Promise<Reason | undefined>,
-): Promise<Reason[]> {
+  ask: (nodeId: NodeId) => Promise<HealthProblem | undefined>,
+): Promise<HealthProblem[]> {
   const answers = await Promise.all(brokers.map(({ nodeId }) => ask(nodeId)));
   return answers.filter((reason) => reason !== undefined);
 }
 
-export function faultReason(nodeId: NodeId, { partition, reason }: LeaderBlocker): Reason {
-  const text = `${faultReasonPrefix(nodeId)}${partition}: ${reason.replace(/\.$/, '')}.`;
-  return includesAdvice(reason)
-    ? { text }
-    : { text, command: `npx flotilla raft describe ${shellOperand(partition)}` };
-}
-
-function setAsideReason(nodeId: NodeId, directory: string): Reason {
+export function faultReason(
+  nodeId: NodeId,
+  { partition, reason }: LeaderBlocker,
+  state: BrokerState | undefined,
+): HealthProblem {
+  const subject = brokerSubject(nodeId);
+  const text = `Broker ${nodeId}, ${partition}: ${reason.replace(/\.$/, '')}.`;
+  // `fullDiskReasons` gives the command for a full disk.
+  if (state?.fullDisk !== undefined) return { kind: 'disk-full', subject, text };
   return {
-    text: `A recovery removed records from broker ${nodeId}, which kept them in ${directory}; export those that you need, then delete that directory.`,
-    command: `npx flotilla log export --data ${shellOperand(`${directory}/1`)} --topic TOPIC`,
+    kind: 'replica-failed',
+    subject,
+    text,
+    next: `npx flotilla raft describe ${shellOperand(partition)}`,
   };
 }
 
-function overdueReasons(all: readonly Overdue[]): Reason[] {
+function setAsideReason(nodeId: NodeId, directory: string): HealthProblem {
+  return {
+    kind: 'records-set-aside',
+    subject: brokerSubject(nodeId),
+    text: `A recovery removed records from broker ${nodeId}, which kept them in ${directory}; export those that you need, then delete that directory.`,
+    next: `npx flotilla log export --data ${shellOperand(`${directory}/1`)} --topic TOPIC`,
+  };
+}
+
+function overdueReasons(all: readonly Overdue[]): HealthProblem[] {
   const [worst] = all.toSorted((a, b) => b.ms - a.ms);
   if (worst === undefined || worst.ms < OVERDUE_MS_MAX) return [];
   const text = `A scheduled record for ${worst.topic} is ${Math.floor(worst.ms / 60_000)} min overdue; the brokers' logs say why.`;
-  return [{ text, command: `npx flotilla scheduled list ${shellOperand(worst.topic)}` }];
+  return [
+    {
+      kind: 'schedule-overdue',
+      subject: 'cluster',
+      text,
+      next: `npx flotilla scheduled list ${shellOperand(worst.topic)}`,
+    },
+  ];
 }
 
-function growthReason({ topic, replicationFactor }: Growth): Reason {
+function growthReason({ topic, replicationFactor }: Growth): HealthProblem {
   return {
+    kind: 'under-replicated',
+    subject: `topic ${topic}`,
     text: `The topic ${topic} has fewer than ${replicationFactor} replicas; the controller adds them when enough brokers are reachable.`,
-    command: `npx flotilla topic describe ${shellOperand(topic)}`,
+    next: `npx flotilla topic describe ${shellOperand(topic)}`,
   };
 }
 
 function compactionReason(
   nodeId: NodeId,
   { partition, reason, others }: UncompactedPartition,
-): Reason {
+): HealthProblem {
   const more = others === 0 ? '' : ` and ${others} more`;
   const text = `Broker ${nodeId} cannot compact ${partition}${more}: ${reason.replace(/\.$/, '')}.`;
   const topic = partition.slice(0, partition.lastIndexOf('/'));
-  return { text, command: `npx flotilla topic describe ${shellOperand(topic)}` };
-}
-
-/**
- * True if the reason already includes advice after a semicolon, in the form "the problem; how to
- * fix it".
- */
-export function includesAdvice(reason: string): boolean {
-  return reason.includes(ADVICE_SEPARATOR);
+  return {
+    kind: 'compaction',
+    subject: brokerSubject(nodeId),
+    text,
+    next: `npx flotilla topic describe ${shellOperand(topic)}`,
+  };
 }

@@ -1,8 +1,8 @@
 /** Detects clock skew between brokers by comparing the times that they report. */
 import type { NodeId } from '../../../model/ids.ts';
-import { clockReasonPrefix } from '../../../model/parsed-messages.ts';
-import type { Reason } from './unhealthy-partitions.ts';
 import { brokersByMachine, type LocatedBroker } from '../../../metadata/rack-aware-placement.ts';
+import type { HealthProblem } from '../../../api/broker-api.ts';
+import { brokerSubject } from '../../../model/problem.ts';
 
 /**
  * The largest clock skew at which the cluster still counts as healthy. A smaller skew does little
@@ -19,7 +19,7 @@ const APART_MS_MAX = 60_000;
 export function clockReasons(
   ahead: ReadonlyMap<NodeId, number>,
   brokers: readonly LocatedBroker[],
-): Reason[] {
+): HealthProblem[] {
   const ordered = brokersByMachine(brokers.filter(({ nodeId }) => ahead.has(nodeId)))
     .map(([first]) => [first!, ahead.get(first!)!] as const)
     .toSorted(([, a], [, b]) => a - b);
@@ -32,7 +32,7 @@ export function clockReasons(
     const text =
       `The clocks of brokers ${both} are ${showMinutes(otherMs - usualMs)} apart, and no majority decides which is right, ` +
       'so retention and scheduled records wait for the earlier one; synchronize all machines with the same NTP servers.';
-    return [{ text }];
+    return [{ kind: 'clock-skew', subject: 'cluster', text }];
   }
   return ordered.flatMap(([nodeId, ms]) => {
     const apartMs = ms - usualMs;
@@ -40,8 +40,10 @@ export function clockReasons(
     const how = `${showMinutes(apartMs)} ${apartMs > 0 ? 'ahead of' : 'behind'}`;
     return [
       {
+        kind: 'clock-skew',
+        subject: brokerSubject(nodeId),
         text:
-          `${clockReasonPrefix(nodeId)}is ${how} that of broker ${usual}, but retention, tokens and certificates need the right time; ` +
+          `The clock of broker ${nodeId} is ${how} that of broker ${usual}, but retention, tokens and certificates need the right time; ` +
           'synchronize both machines with the same NTP servers.',
       },
     ];

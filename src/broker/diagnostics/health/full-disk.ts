@@ -1,5 +1,5 @@
 /** What fills a broker's disk, and a command that frees some of it. */
-import type { HealthWarning } from '../../../api/broker-api.ts';
+import type { HealthWarning, HealthProblem } from '../../../api/broker-api.ts';
 import { showBytes } from '../../../base/format-units.ts';
 import { shellOperand } from '../../../base/shell-quoting.ts';
 import { isCompacted, isDeletedByRetention } from '../../../metadata/cleanup-policy.ts';
@@ -10,7 +10,7 @@ import { isOwnTopic } from '../../../model/topic-partition.ts';
 import type { Log, Retention } from '../../../storage/log.ts';
 import { newestMsOf, SEGMENT_BYTES_FLOOR } from '../../../storage/retention.ts';
 import type { OperationContext } from '../../admin-operations/operation-context.ts';
-import type { Reason } from './unhealthy-partitions.ts';
+import { brokerSubject } from '../../../model/problem.ts';
 
 export interface LargeTopic {
   readonly name: string;
@@ -133,17 +133,21 @@ function bytesBefore({ rewriter: { closed, open } }: Log, dateMs: number): numbe
 }
 
 /** Brokers usually fill up together, so those with the same largest topic share one reason. */
-export function fullDiskReasons(disks: ReadonlyMap<NodeId, readonly LargeTopic[]>): Reason[] {
-  const reasons = new Map<string, Reason>();
+export function fullDiskReasons(
+  disks: ReadonlyMap<NodeId, readonly LargeTopic[]>,
+): HealthProblem[] {
+  const reasons = new Map<string, HealthProblem>();
   for (const [nodeId, topics] of [...disks].toSorted(([a], [b]) => a - b)) {
     const [largest] = topics;
     if (largest === undefined || reasons.has(largest.name)) continue;
     const { name, limit, expiredBefore } = largest;
     const text = `The largest topics on the full disk of broker ${nodeId} are: ${showTopics(topics)}.`;
+    const problem = { kind: 'largest-topics', subject: brokerSubject(nodeId) } as const;
     if (expiredBefore !== undefined) {
       reasons.set(name, {
+        ...problem,
         text: `${text} It still holds expired records of ${name}, as a broker may for a day after an outage or a clock jump. If the brokers' clocks are right, delete those now.`,
-        command: `npx flotilla topic trim ${shellOperand(name)} --before ${expiredBefore}`,
+        next: `npx flotilla topic trim ${shellOperand(name)} --before ${expiredBefore}`,
       });
       continue;
     }
@@ -155,12 +159,14 @@ export function fullDiskReasons(disks: ReadonlyMap<NodeId, readonly LargeTopic[]
       name,
       limit === undefined
         ? {
+            ...problem,
             text: `${text} Enlarge the disk, or delete or trim one; \`topic trim\` first says what it would free.`,
-            command: `npx flotilla topic describe ${shellOperand(name)}`,
+            next: `npx flotilla topic describe ${shellOperand(name)}`,
           }
         : {
+            ...problem,
             text: `${text} Enlarge the disk, or remove the older half of ${name} from it with a size limit.${caveat}`,
-            command: `npx flotilla topic config ${shellOperand(name)} --set ${limit}`,
+            next: `npx flotilla topic config ${shellOperand(name)} --set ${limit}`,
           },
     );
   }
@@ -175,6 +181,8 @@ export function fillingDiskWarnings(disks: ReadonlyMap<NodeId, FillingDisk>): He
     const [largest] = topics;
     if (largest === undefined || warnings.has(largest.name)) continue;
     warnings.set(largest.name, {
+      kind: 'disk-filling',
+      subject: brokerSubject(nodeId),
       text: `The disk of broker ${nodeId} is ${Math.floor(100 * usedShare)}% full. Its largest topics without a retention limit are: ${showTopics(topics)}. Enlarge the disk, or keep ${largest.name} at its present size, which deletes its oldest records from the disk as new ones arrive.`,
       command: `npx flotilla topic config ${shellOperand(largest.name)} --set ${largest.limit}`,
     });

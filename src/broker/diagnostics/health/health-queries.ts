@@ -58,7 +58,7 @@ export interface BrokerState {
   readonly setAside?: string | undefined;
   /** Why the last step of a recovery has failed, if this broker is taking the steps. */
   readonly recoveryDelay?: string | undefined;
-  /** True if no restore has used this broker for a while. Older brokers do not know. */
+  /** True if no restore has used this broker for a while. */
   readonly isRestoreIdle?: boolean | undefined;
   /**
    * Only the controller reports these, because its version and settings decide what will happen.

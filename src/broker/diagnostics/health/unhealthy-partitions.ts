@@ -9,17 +9,11 @@ import {
   showTopicPartition,
   type TopicPartition,
 } from '../../../model/topic-partition.ts';
-import { MISSING_REPLICA, MISSING_REPLICAS } from '../../../model/parsed-messages.ts';
-import type { ReplicaDescription } from '../../../api/broker-api.ts';
+import type { ReplicaDescription, HealthProblem } from '../../../api/broker-api.ts';
 import { showPartitions } from '../../../api/views/group-diagnostic-finding.ts';
 import type { Connectivity } from '../../../cluster/leaders/connectivity.ts';
 import { progressOfMove } from '../../../cluster/reassignments/reassignment-progress.ts';
-
-export interface Reason {
-  readonly text: string;
-  /** A command that fixes the problem or shows details. */
-  readonly command?: string;
-}
+import { brokerSubject } from '../../../model/problem.ts';
 
 export interface ReplicaQueries {
   readonly replicasOf: (tp: TopicPartition) => Promise<readonly ReplicaDescription[]>;
@@ -32,20 +26,19 @@ export interface ReplicaQueries {
 export function withoutLeader(
   unhealthy: readonly UnhealthyPartition[],
   { isExplained }: { readonly isExplained: boolean },
-): Reason[] {
+): HealthProblem[] {
   const found = unhealthy.filter(({ hasLeader }) => !hasLeader);
   const [first] = found;
   if (first === undefined) return [];
-  const command = isExplained
-    ? {}
-    : { command: `npx flotilla raft history ${shellOperand(showTopicPartition(first.tp))}` };
+  const next = `npx flotilla raft history ${shellOperand(showTopicPartition(first.tp))}`;
+  const problem = { kind: 'no-leader', subject: 'cluster', ...(!isExplained && { next }) } as const;
   if (found.length === 1) {
-    return [{ text: `Writes to ${named(found)} are failing: it has no leader.`, ...command }];
+    return [{ ...problem, text: `Writes to ${named(found)} are failing: it has no leader.` }];
   }
   const topics = new Set(found.map(({ tp }) => tp.topic)).size;
   const where = topics === 1 ? '' : ` of ${topics} topics`;
   const text = `Writes are failing on ${found.length} partitions${where}, which have no leader: ${named(found)}.`;
-  return [{ text, ...command }];
+  return [{ ...problem, text }];
 }
 
 /**
@@ -58,7 +51,7 @@ export async function underReplicated(
   machines: readonly (readonly NodeId[])[],
   shownMax: number,
   moves: Moves,
-): Promise<{ readonly reasons: Reason[]; readonly left: number }> {
+): Promise<{ readonly reasons: HealthProblem[]; readonly left: number }> {
   const led = unhealthy.filter(({ hasLeader }) => hasLeader);
   const firstOf = new Map(machines.flatMap((ids) => ids.map((id) => [id, ids[0]!])));
   const machineOf = (id: NodeId): NodeId => firstOf.get(id) ?? id;
@@ -71,15 +64,19 @@ export async function underReplicated(
       byMachines.set(key, [...(byMachines.get(key) ?? []), one]);
     }
   }
-  const together = Array.from(byMachines.values(), (found): Reason => {
-    const lack = found.length === 1 ? MISSING_REPLICA : MISSING_REPLICAS;
+  const together = Array.from(byMachines.values(), (found): HealthProblem => {
+    const lack = found.length === 1 ? 'is missing its replica' : 'are missing their replicas';
     const lists = found.map(({ missing }) =>
       missing.toSorted((a, b) => machineOf(a) - machineOf(b) || a - b),
     );
     const brokers = lists[0]!.map((_, at) =>
       showBrokers(ascending([...new Set(lists.map((ids) => ids[at]!))]), 'or'),
     );
-    return { text: `${named(found)} ${lack}${brokers.join(' and ')}.` };
+    return {
+      kind: 'replicas-missing',
+      subject: brokerSubject(...ascending(found[0]!.missing.map(machineOf))),
+      text: `${named(found)} ${lack} on broker ${brokers.join(' and ')}.`,
+    };
   });
   const shown = single.slice(0, Math.max(0, shownMax - together.length));
   const reasons = [...together, ...(await Promise.all(shown.map((one) => moves.reasonOf(one))))];
@@ -99,11 +96,13 @@ function named(found: readonly UnhealthyPartition[]): string {
   return showPartitions(found.map(({ tp }) => showTopicPartition(tp)));
 }
 
-function plainReason({ tp, missing, replicaCount }: UnhealthyPartition): Reason {
+function plainReason({ tp, missing, replicaCount }: UnhealthyPartition): HealthProblem {
   const name = showTopicPartition(tp);
   return {
+    kind: 'under-replicated',
+    subject: `partition ${name}`,
     text: `${name} has ${replicaCount - missing.length} of ${replicaCount} replicas in sync.`,
-    command: `npx flotilla raft describe ${shellOperand(name)}`,
+    next: `npx flotilla raft describe ${shellOperand(name)}`,
   };
 }
 
@@ -123,7 +122,7 @@ export class Moves {
     return this.image.topic(tp.topic)?.moved?.get(tp.partition)?.move !== undefined;
   }
 
-  async reasonOf(unhealthy: UnhealthyPartition): Promise<Reason> {
+  async reasonOf(unhealthy: UnhealthyPartition): Promise<HealthProblem> {
     const { tp } = unhealthy;
     const plain = plainReason(unhealthy);
     const move = this.image.topic(tp.topic)?.moved?.get(tp.partition)?.move;
@@ -132,19 +131,19 @@ export class Moves {
       list.map(({ nodeId }) => nodeId),
     );
     const text = `${plain.text.slice(0, -1)}, because it is moving (${move.reason})`;
-    const command = 'npx flotilla cluster moves';
+    const next = 'npx flotilla cluster moves';
     // A restarted broker reports from its stored metadata, but describes only what it has applied.
     const replicas = await this.questions.replicasOf(tp).catch((error: unknown) => {
       if (!(error instanceof BrokerError)) throw error;
     });
-    if (replicas === undefined) return { text: `${text}.`, command };
+    if (replicas === undefined) return { ...plain, text: `${text}.`, next };
     const { state, percent } = progressOfMove(
       { target: target!, before: before! },
       replicas,
       (id) => this.host.peers.isConnected(id),
     );
     const done = percent === undefined ? '' : `, ${percent} % copied`;
-    return { text: `${text}: ${state}${done}.`, command };
+    return { ...plain, text: `${text}: ${state}${done}.`, next };
   }
 }
 

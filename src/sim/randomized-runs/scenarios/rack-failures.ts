@@ -32,14 +32,6 @@ export function rackOf(broker: number): string {
   return RACKS[(broker - 1) % RACKS.length]!;
 }
 
-/**
- * True if this health problem says that replicas share a rack. Only an operator can resolve that,
- * so the scenario checks it separately.
- */
-export function isSharedRackReason(reason: string): boolean {
-  return reason.includes(' share a rack, ');
-}
-
 export function createRacks(world: SwarmWorld): Scenario {
   return {
     start: () => [failRacks(world), createPartitions(world)],
@@ -145,9 +137,12 @@ function placementsOf(topics: readonly TopicDescription[]): Placement[] {
 
 async function checkHealthReport({ fleet, checks }: SwarmWorld): Promise<void> {
   const broker = fleet.broker(1);
-  const { reasons } = await broker.clusterHealth();
+  const { problems = [] } = await broker.clusterHealth();
   const placements = placementsOf(await broker.describeTopics());
-  checks.rackSpread.reported(placements, reasons.some(isSharedRackReason));
+  checks.rackSpread.reported(
+    placements,
+    problems.some(({ kind }) => kind === 'rack-shared'),
+  );
 }
 
 /**

@@ -160,6 +160,7 @@ describe('a connection', () => {
     };
     const health = {
       isHealthy: false,
+      problems: [{ kind: 'broker-down' as const, subject: 'broker 3', text: 'Broker 3 is away.' }],
       reasons: ['Broker 3 is away.'],
       brokersConnected: 2,
       brokersKnown: 3,

@@ -112,6 +112,11 @@ describe('the cluster health report', () => {
         ],
         // The suggested command for each reason above. Only the unreachable broker has one.
         commands: ['', 'start 2', ''],
+        problems: [
+          { kind: 'no-leader', subject: 'cluster', text: expect.any(String) },
+          { kind: 'broker-down', subject: 'broker 2', text: expect.any(String), next: 'start 2' },
+          { kind: 'replicas-missing', subject: 'broker 2', text: expect.any(String) },
+        ],
         brokersConnected: 1,
         brokersKnown: 2,
         partitions: 2,

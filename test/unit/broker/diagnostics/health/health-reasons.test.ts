@@ -27,18 +27,23 @@ it('the health report lists each unavailable broker, with either the cause or a 
   const startOf = (id: NodeId): string => `start ${id}`;
   const successorOf = (id: NodeId) => (id === 7 ? nodeId(8) : undefined);
   const questions = { self: nodeId(6), startOf, connectivity, isRecovering: false, successorOf };
-  expect(absenceReasons(away, peers, questions)).toEqual([
+  expect(absenceReasons(away, peers, questions)).toMatchObject([
     { text: 'Broker 4 has an older copy.' },
-    { text: 'Broker 1 cannot be reached.', command: 'start 1' },
-    { text: 'Broker 2 on 10.0.0.2 cannot be reached.', command: 'start 2' },
+    {
+      kind: 'broker-down',
+      subject: 'broker 1',
+      text: 'Broker 1 cannot be reached.',
+      next: 'start 1',
+    },
+    { text: 'Broker 2 on 10.0.0.2 cannot be reached.', next: 'start 2' },
     { text: `Broker 3 on 10.0.0.3 cannot be reached: ${noTls}` },
     {
       text: expect.stringContaining('declared lost'),
-      command: 'npx flotilla broker replace 5 NEW-ID',
+      next: 'npx flotilla broker replace 5 NEW-ID',
     },
     {
       text: expect.stringContaining('Broker 8 has the address of broker 7'),
-      command: 'npx flotilla broker replace 7 8',
+      next: 'npx flotilla broker replace 7 8',
     },
   ]);
 });
@@ -48,7 +53,9 @@ it('the clock skew check names the broker whose clock differs from the others, w
   const brokers = [1, 2, 3].map((id) => ({ nodeId: nodeId(id), host: 'localhost' }));
   const reasonsOf = (...aheadMs: readonly number[]) =>
     clockReasons(new Map(aheadMs.map((ms, at) => [nodeId(at + 1), ms])), brokers);
-  const named = (text: RegExp) => [{ text: expect.stringMatching(text) as string }];
+  const named = (text: RegExp) => [
+    expect.objectContaining({ kind: 'clock-skew', text: expect.stringMatching(text) as string }),
+  ];
   expect(reasonsOf(0, 10, HOURS_MS)).toEqual(
     named(/^The clock of broker 3 is 120 min ahead of that of broker 2/),
   );
