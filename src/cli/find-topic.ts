@@ -5,7 +5,7 @@ import { undoCommandIn } from '../metadata/deleted-topics.ts';
 import { BrokerError, type ErrorName } from '../model/errors.ts';
 import { topicNameFault, type TopicPartition } from '../model/topic-partition.ts';
 import { CliError } from './cli-error.ts';
-import { isBrokerError } from './connect/cluster-client.ts';
+import { isBrokerError } from './connect/retry-rules.ts';
 import { partitionsIn } from '../api/views/unavailable-partitions.ts';
 import { leaderlessIn } from '../record/keyless-partition.ts';
 

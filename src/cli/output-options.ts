@@ -2,14 +2,14 @@
 import { Option, type Command } from 'commander';
 import type { BrokerApi } from '../api/broker-api.ts';
 import { addBrokerOption, withCluster, type BrokerOption } from './connect/broker-urls.ts';
+import type { Connection } from './connect/cluster-client.ts';
 import {
   isBrokerError,
   mayReadAgain,
   mayWriteAgain,
   retrying,
   retryingAtStart,
-  type Connection,
-} from './connect/cluster-client.ts';
+} from './connect/retry-rules.ts';
 import { printLines, printNotice, writeOutput } from './output/stdout.ts';
 import { renderJson, renderTable, type Column, type OutputFormat } from './output/table.ts';
 import { withCommandName } from './output/command-name.ts';

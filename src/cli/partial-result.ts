@@ -5,12 +5,8 @@
 import type { BrokerApi } from '../api/broker-api.ts';
 import { CliError } from './cli-error.ts';
 import { withCluster, type BrokerOption } from './connect/broker-urls.ts';
-import {
-  mayReadAgain,
-  retrying,
-  retryingAtStart,
-  type ClusterClient,
-} from './connect/cluster-client.ts';
+import type { ClusterClient } from './connect/cluster-client.ts';
+import { mayReadAgain, retrying, retryingAtStart } from './connect/retry-rules.ts';
 
 /** Says what a result lacks. Undefined if it is complete. */
 type MissingIn<T> = (result: T) => string | undefined;

@@ -2,7 +2,7 @@
 import type { BrokerApi } from '../api/broker-api.ts';
 import { DELETE_ENABLE, liftCommand, protectionIn } from '../model/protection.ts';
 import { CliError } from './cli-error.ts';
-import { isBrokerError } from './connect/cluster-client.ts';
+import { isBrokerError } from './connect/retry-rules.ts';
 
 /** Undefined also if the configs cannot be read. The brokers enforce the protection anyway. */
 export async function protectionOf(

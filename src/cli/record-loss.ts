@@ -8,7 +8,7 @@ import {
 } from '../broker/admin-operations/describe-topic-sizes.ts';
 import { successesIn } from '../cluster/query-result.ts';
 import { TOPIC_SETTINGS } from '../metadata/topic-configs.ts';
-import { isBrokerError } from './connect/cluster-client.ts';
+import { isBrokerError } from './connect/retry-rules.ts';
 import { findTopic } from './find-topic.ts';
 import { oneLine } from './output/table.ts';
 

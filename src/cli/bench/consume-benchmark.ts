@@ -37,7 +37,7 @@ import {
   type BenchModules,
 } from './run-benchmark.ts';
 import { OUTAGE_MS_MAX, type ConnectTo, type Route, Target, type TargetOptions } from './target.ts';
-import { mayReadAgain } from '../connect/cluster-client.ts';
+import { mayReadAgain } from '../connect/retry-rules.ts';
 
 type Connected = FlotillaConnection;
 

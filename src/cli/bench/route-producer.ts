@@ -6,7 +6,7 @@
 import type { Acks, ProduceReceipt, ProducerIdentity } from '../../api/broker-api.ts';
 import { isThrottled } from '../../model/quota-error.ts';
 import { recordsCountAt, SEQUENCE_COUNT, stampProducer } from '../../record/batch-header.ts';
-import { isBrokerError, mayReadAgain } from '../connect/cluster-client.ts';
+import { isBrokerError, mayReadAgain } from '../connect/retry-rules.ts';
 import { OUTAGE_MS_MAX, type Route, type Target } from './target.ts';
 
 interface Batch {

@@ -4,7 +4,8 @@
  */
 import type { Acks, ProduceReceipt } from '../../api/broker-api.ts';
 import type { Clock } from '../../platform/clock.ts';
-import { isBrokerError, type Connect } from '../connect/cluster-client.ts';
+import type { Connect } from '../connect/cluster-client.ts';
+import { isBrokerError } from '../connect/retry-rules.ts';
 import { Interrupted } from '../shutdown-signals.ts';
 import type { Durability } from './minimal-replicated-log/append-file.ts';
 import { measureCeil, type CeilReport } from './minimal-replicated-log/measure-throughput.ts';

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import { baseOffsetAt, lastOffsetDeltaAt } from '../../record/batch-header.ts';
 import { iterateRecords } from '../../record/iterate-records.ts';
-import { mayReadAgain } from '../connect/cluster-client.ts';
+import { mayReadAgain } from '../connect/retry-rules.ts';
 import type { Route } from './target.ts';
 
 export interface TailHandlers {

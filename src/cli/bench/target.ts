@@ -6,16 +6,15 @@ import { messageOf } from '../../base/error-message.ts';
 import { brokerUrl, schemeOf } from '../../client/connection/broker-url.ts';
 import { DELETE_ENABLE } from '../../model/protection.ts';
 import { CliError } from '../cli-error.ts';
+import { ClusterClient, type Connection } from '../connect/cluster-client.ts';
 import {
-  ClusterClient,
   isBrokerError,
   mayReadAgain,
   mayWriteAgain,
   outcomeOf,
   retrying,
   retryingAtStart,
-  type Connection,
-} from '../connect/cluster-client.ts';
+} from '../connect/retry-rules.ts';
 import { findTopic, suggestTopic, UnknownTopic } from '../find-topic.ts';
 import { unlessInterrupted } from '../shutdown-signals.ts';
 import { brokerCpuMicros } from './broker-cpu.ts';

@@ -28,7 +28,7 @@ import {
 } from '../../storage/meta-properties.ts';
 import { CliError } from '../cli-error.ts';
 import type { BrokerOption } from '../connect/broker-urls.ts';
-import { isBrokerError } from '../connect/cluster-client.ts';
+import { isBrokerError } from '../connect/retry-rules.ts';
 import { ConnectionFactory } from '../connect/connection-factory.ts';
 import { tlsOptions } from '../connect/tls.ts';
 import { hasJoined, localClusterId, storedRack } from '../local-brokers/data-directories.ts';

@@ -44,13 +44,8 @@ import {
 import type { ArchiveStatus } from '../../api/archive-status.ts';
 import { restoreCommandOf } from '../../features/archive/format/forgotten-topics.ts';
 import { withCluster } from '../connect/broker-urls.ts';
-import {
-  isBrokerError,
-  mayReadAgain,
-  retrying,
-  retryingAtStart,
-  type UseBroker,
-} from '../connect/cluster-client.ts';
+import type { UseBroker } from '../connect/cluster-client.ts';
+import { isBrokerError, mayReadAgain, retrying, retryingAtStart } from '../connect/retry-rules.ts';
 import { showPartitions } from '../../api/views/group-diagnostic-finding.ts';
 
 type RepairOptions = ReadingOptions & ConfirmOptions & { readonly dryRun?: boolean };

@@ -9,7 +9,7 @@ import { leaveReason } from '../../metadata/reassignment-reasons.ts';
 import type { BrokerState } from '../../model/broker-decommission-status.ts';
 import { NODE_ID_MAX, nodeId, type NodeId } from '../../model/ids.ts';
 import { parseInteger } from '../option-value-parsers.ts';
-import { isBrokerError } from '../connect/cluster-client.ts';
+import { isBrokerError } from '../connect/retry-rules.ts';
 import { CliError } from '../cli-error.ts';
 import {
   addMoveOptions,

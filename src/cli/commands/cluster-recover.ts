@@ -11,7 +11,7 @@ import { showTopicPartition } from '../../model/topic-partition.ts';
 import { CliError } from '../cli-error.ts';
 import { confirm } from '../confirm.ts';
 import { withCluster, resolveBrokerUrls } from '../connect/broker-urls.ts';
-import { mayReadAgain, retrying } from '../connect/cluster-client.ts';
+import { mayReadAgain, retrying } from '../connect/retry-rules.ts';
 import { parseDuration, parseInteger } from '../option-value-parsers.ts';
 import { addReadingOptions, readFromCluster, type ReadingOptions } from '../output-options.ts';
 import { printNotice, writeOutput } from '../output/stdout.ts';

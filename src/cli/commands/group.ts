@@ -53,7 +53,7 @@ import { partitionSizes } from '../../broker/admin-operations/describe-topic-siz
 import { lookUpDeadLetters } from '../dead-letters/find-topic.ts';
 import { countDeadLetters } from '../../client/dead-letters/count-dead-letters.ts';
 import { decompressed } from '../batch-compression.ts';
-import { isBrokerError } from '../connect/cluster-client.ts';
+import { isBrokerError } from '../connect/retry-rules.ts';
 import { withDeadLetters, type DeadLetterCount } from '../../api/views/dead-letter-count.ts';
 import { printAvailable } from '../partial-result.ts';
 import { listWithLag } from '../doctor/group-checks.ts';

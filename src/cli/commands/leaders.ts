@@ -3,7 +3,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { BrokerApi, PartitionLeadership, TopicDescription } from '../../api/broker-api.ts';
 import { internalTopicsLast } from '../../model/topic-partition.ts';
 import { withCluster } from '../connect/broker-urls.ts';
-import { mayReadAgain, retrying, type ClusterClient } from '../connect/cluster-client.ts';
+import type { ClusterClient } from '../connect/cluster-client.ts';
+import { mayReadAgain, retrying } from '../connect/retry-rules.ts';
 import { interruption } from '../shutdown-signals.ts';
 import {
   addReadingOptions,

@@ -10,12 +10,8 @@ import { CliError } from '../cli-error.ts';
 import { addYesOption, confirm } from '../confirm.ts';
 import { sourceOf } from '../restore/own-archive.ts';
 import { withCluster } from '../connect/broker-urls.ts';
-import {
-  mayReadAgain,
-  retrying,
-  retryingAtStart,
-  type ClusterClient,
-} from '../connect/cluster-client.ts';
+import type { ClusterClient } from '../connect/cluster-client.ts';
+import { mayReadAgain, retrying, retryingAtStart } from '../connect/retry-rules.ts';
 import { printNotice } from '../output/stdout.ts';
 import { renderTable, type Column } from '../output/table.ts';
 import { ArchiveReader } from '../restore/archive-reader.ts';

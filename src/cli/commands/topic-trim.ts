@@ -10,7 +10,7 @@ import { dateInUtc } from '../../model/time.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import { CliError } from '../cli-error.ts';
 import { addYesOption, confirm, type ConfirmOptions } from '../confirm.ts';
-import { isBrokerError } from '../connect/cluster-client.ts';
+import { isBrokerError } from '../connect/retry-rules.ts';
 import { findTopic } from '../find-topic.ts';
 import { parsePartition } from '../option-value-parsers.ts';
 import {

@@ -35,7 +35,7 @@ import {
   partitionSizes,
   type PartitionSize,
 } from '../../broker/admin-operations/describe-topic-sizes.ts';
-import { isBrokerError } from '../connect/cluster-client.ts';
+import { isBrokerError } from '../connect/retry-rules.ts';
 
 type Settings = Readonly<Record<string, string>>;
 

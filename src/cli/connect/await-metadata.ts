@@ -1,12 +1,7 @@
 import type { BrokerApi } from '../../api/broker-api.ts';
 import { printNotice } from '../output/stdout.ts';
-import {
-  isBrokerError,
-  mayReadAgain,
-  retrying,
-  retryingAtStart,
-  type ClusterClient,
-} from './cluster-client.ts';
+import type { ClusterClient } from './cluster-client.ts';
+import { isBrokerError, mayReadAgain, retrying, retryingAtStart } from './retry-rules.ts';
 
 /**
  * Runs the first request of a command that waits through an outage. No broker describes a topic

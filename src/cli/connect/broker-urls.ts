@@ -2,7 +2,8 @@
 import { join } from 'node:path';
 import { InvalidArgumentError, type Command } from 'commander';
 import { CliError } from '../cli-error.ts';
-import { ClusterClient, NoBrokerReachable, waitingIn } from './cluster-client.ts';
+import { ClusterClient } from './cluster-client.ts';
+import { NoBrokerReachable, waitingIn } from './no-broker-reachable.ts';
 import { ConnectionFactory, staleLoginIn } from './connection-factory.ts';
 import { DATA_DIRECTORY_DEFAULT } from '../dev/broker-list-file.ts';
 import { readRunningDev } from '../dev/discovery-file.ts';

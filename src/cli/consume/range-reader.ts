@@ -11,7 +11,7 @@ import { TopicReader } from '../../client/topic-reader/topic-reader.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import { iterateRecords } from '../../record/iterate-records.ts';
 import { CliError } from '../cli-error.ts';
-import { isBrokerError } from '../connect/cluster-client.ts';
+import { isBrokerError } from '../connect/retry-rules.ts';
 import type { DecodeRecord } from './decode-record.ts';
 import type { RecordOutput } from './record-output.ts';
 import { deletedError, type ReadRange } from './resolve-offset-range.ts';

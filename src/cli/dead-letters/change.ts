@@ -16,12 +16,8 @@ import type { DeadLetterQueue } from '../../client/dead-letters/list-dead-letter
 import type { Writer } from '../../client/dead-letters/receipt-writer.ts';
 import { CliError } from '../cli-error.ts';
 import { withCluster, type BrokerOption } from '../connect/broker-urls.ts';
-import {
-  mayWriteAgain,
-  retrying,
-  retryingAtStart,
-  type UseBroker,
-} from '../connect/cluster-client.ts';
+import type { UseBroker } from '../connect/cluster-client.ts';
+import { mayWriteAgain, retrying, retryingAtStart } from '../connect/retry-rules.ts';
 import { eachOf } from '../group/group-offsets.ts';
 import { oneLine } from '../output/table.ts';
 import { interruption } from '../shutdown-signals.ts';

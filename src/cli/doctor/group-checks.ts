@@ -18,7 +18,7 @@ import {
   unknownLagNotice,
   unlistedNotice,
 } from '../../api/views/unknown-lag.ts';
-import { isBrokerError } from '../connect/cluster-client.ts';
+import { isBrokerError } from '../connect/retry-rules.ts';
 
 /** Maximum number of groups to report. `group list` shows the rest. */
 const GROUPS_MAX = 10;

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { BrokerApi, ClusterHealth, HealthProblem } from '../../api/broker-api.ts';
 import { brokerUrl, schemeOf } from '../../client/connection/broker-url.ts';
 import { withCluster } from '../connect/broker-urls.ts';
-import { mayReadAgain, retrying, retryingAtStart } from '../connect/cluster-client.ts';
+import { mayReadAgain, retrying, retryingAtStart } from '../connect/retry-rules.ts';
 import { orAborted } from '../../platform/timers.ts';
 import { unlessInterrupted } from '../shutdown-signals.ts';
 import { withCommandName } from '../output/command-name.ts';

@@ -11,7 +11,7 @@ import { listMoves } from '../../broker/admin-operation-registry.ts';
 import { progressOfMove } from '../../cluster/reassignments/reassignment-progress.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
 import { CliError } from '../cli-error.ts';
-import { mayReadAgain } from '../connect/cluster-client.ts';
+import { mayReadAgain } from '../connect/retry-rules.ts';
 import { printStep, readFromCluster, type ReadingOptions } from '../output-options.ts';
 import { printNotice } from '../output/stdout.ts';
 import { renderTable, type Column } from '../output/table.ts';

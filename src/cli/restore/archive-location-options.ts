@@ -10,7 +10,7 @@ import {
   StoreMisconfigured,
 } from '../../platform/object-store.ts';
 import { CliError } from '../cli-error.ts';
-import { retrying } from '../connect/cluster-client.ts';
+import { retrying } from '../connect/retry-rules.ts';
 import { installNatives } from '../../nodejs/natives.ts';
 
 export interface SourceOptions {

@@ -3,7 +3,7 @@ import type { BrokerApi } from '../../api/broker-api.ts';
 import { brokerSettings, listLoads } from '../../broker/admin-operation-registry.ts';
 import { successesIn } from '../../cluster/query-result.ts';
 import { CliError } from '../cli-error.ts';
-import { unlessRefused } from '../connect/cluster-client.ts';
+import { unlessRefused } from '../connect/retry-rules.ts';
 import { readFromCluster, type ReadingOptions } from '../output-options.ts';
 import type { SourceOptions } from './archive-location-options.ts';
 import { archiveUrlIn } from './undo.ts';

@@ -23,7 +23,7 @@ import {
 } from '../../broker/admin-operation-registry.ts';
 import { groupsWithConfigs, ownGroupConfigs } from '../../metadata/group-configs.ts';
 import type { MetadataImage } from '../../metadata/metadata-image.ts';
-import { isBrokerError } from '../connect/cluster-client.ts';
+import { isBrokerError } from '../connect/retry-rules.ts';
 import type { RestoreJob } from './restore-context.ts';
 import type { RestoreRequest } from './restore-plan.ts';
 import { countOf } from '../../base/format-units.ts';

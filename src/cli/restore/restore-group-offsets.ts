@@ -6,7 +6,7 @@ import { countOf } from '../../base/format-units.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { Uuid } from '../../model/ids.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
-import { isBrokerError } from '../connect/cluster-client.ts';
+import { isBrokerError } from '../connect/retry-rules.ts';
 import { CliError } from '../cli-error.ts';
 import type { RestoredTopic, RestoreJob } from './restore-context.ts';
 

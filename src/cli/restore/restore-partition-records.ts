@@ -13,7 +13,7 @@ import { baseOffsetAt, leaderEpochAt, stampBatch } from '../../record/batch-head
 import { joinBatches } from '../../record/joined-batches.ts';
 import { endOffsetOf } from '../../storage/reading/find-timestamp.ts';
 import { CliError } from '../cli-error.ts';
-import { isBrokerError } from '../connect/cluster-client.ts';
+import { isBrokerError } from '../connect/retry-rules.ts';
 import { PartitionReader, type DamageHandler } from './partition-reader.ts';
 import type { RestoredTopic, RestoreJob } from './restore-context.ts';
 

@@ -19,7 +19,7 @@ import { orDamage } from './partition-reader.ts';
 import type { ArchivedTopic, RestoreJob } from './restore-context.ts';
 import { headAt, requireRestorableTime } from './restore-time.ts';
 import { readTargetDefaults, topicConfigsOf } from './topic-configs.ts';
-import { unlessRefused } from '../connect/cluster-client.ts';
+import { unlessRefused } from '../connect/retry-rules.ts';
 import type { DeletionDescription } from '../../broker/admin-operations/deleted-topics.ts';
 import { beginRestore, describeDeletedTopic } from '../../broker/admin-operation-registry.ts';
 import { uuid } from '../../model/ids.ts';

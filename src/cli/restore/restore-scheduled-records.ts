@@ -16,7 +16,7 @@ import { mapConcurrently } from '../../base/map-concurrently.ts';
 import { SCHEDULE_TOPIC } from '../../model/topic-partition.ts';
 import { iterateRecords } from '../../record/iterate-records.ts';
 import { producerEpochAt, producerIdAt } from '../../record/batch-header.ts';
-import { isBrokerError } from '../connect/cluster-client.ts';
+import { isBrokerError } from '../connect/retry-rules.ts';
 import type { DamageReport } from './damage-report.ts';
 import { orDamage, PartitionReader } from './partition-reader.ts';
 import type { ArchivedTopic, RestoredTopic, RestoreJob } from './restore-context.ts';

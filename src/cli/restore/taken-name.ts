@@ -8,7 +8,7 @@ import { STREAMS_CONFIG } from '../../metadata/durable-stream-topics.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { DELETE_ENABLE, liftCommand, protectionIn } from '../../model/protection.ts';
 import { TOPIC_NAME_LENGTH_MAX } from '../../model/topic-partition.ts';
-import { isBrokerError, unlessRefused } from '../connect/cluster-client.ts';
+import { isBrokerError, unlessRefused } from '../connect/retry-rules.ts';
 import type { ArchivedTopic, RestoreJob } from './restore-context.ts';
 import {
   beginRequests,

@@ -7,7 +7,7 @@ import {
 } from '../../features/archive/cleanup-defaults.ts';
 import type { Topic } from '../../metadata/entities.ts';
 import type { NodeId } from '../../model/ids.ts';
-import { isBrokerError } from '../connect/cluster-client.ts';
+import { isBrokerError } from '../connect/retry-rules.ts';
 import type { RestoredTopic, RestoreJob } from './restore-context.ts';
 import { brokerSettings } from '../../broker/admin-operations/describe-broker-settings.ts';
 import { successesIn } from '../../cluster/query-result.ts';

@@ -7,7 +7,7 @@ import {
   listScheduled,
 } from '../../broker/admin-operation-registry.ts';
 import { planGroups } from '../../features/archive/format/safe-offsets.ts';
-import { isBrokerError, unlessRefused } from '../connect/cluster-client.ts';
+import { isBrokerError, unlessRefused } from '../connect/retry-rules.ts';
 import type { RestoreJob } from './restore-context.ts';
 import {
   beginRequests,

@@ -7,7 +7,7 @@ import {
   listLoads,
 } from '../../broker/admin-operation-registry.ts';
 import type { LastUpload } from '../../metadata/archive-entries.ts';
-import { isBrokerError, unlessRefused } from '../connect/cluster-client.ts';
+import { isBrokerError, unlessRefused } from '../connect/retry-rules.ts';
 
 /** Has the records archived that are about to be deleted, and says how to get them back. */
 export async function prepareUndo(

@@ -4,7 +4,7 @@ import { shellWord } from '../../base/shell-quoting.ts';
 import type { BrokerApi } from '../../api/broker-api.ts';
 import { viewOf, viewTransaction } from '../../broker/diagnostics/health/list-open-transactions.ts';
 import { CliError } from '../cli-error.ts';
-import { isBrokerError } from '../connect/cluster-client.ts';
+import { isBrokerError } from '../connect/retry-rules.ts';
 
 export async function findTransaction(
   broker: BrokerApi,

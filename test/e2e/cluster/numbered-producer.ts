@@ -6,7 +6,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ProduceReceipt } from '../../../src/api/broker-api.ts';
-import { outcomeOf } from '../../../src/cli/connect/cluster-client.ts';
+import { outcomeOf } from '../../../src/cli/connect/retry-rules.ts';
 import type { FlotillaConnection } from '../../../src/client/connection/node-connection.ts';
 import type { TopicPartition } from '../../../src/model/topic-partition.ts';
 import { BatchBuilder } from '../../../src/record/batch-builder.ts';

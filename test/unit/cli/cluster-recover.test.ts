@@ -5,7 +5,7 @@ import { Command } from 'commander';
 import { expect, it, vi } from 'vitest';
 import type { RecoveryRequest } from '../../../src/api/recovery-plan.ts';
 import { registerRecover } from '../../../src/cli/commands/cluster-recover.ts';
-import { NoBrokerReachable } from '../../../src/cli/connect/cluster-client.ts';
+import { NoBrokerReachable } from '../../../src/cli/connect/no-broker-reachable.ts';
 import * as connections from '../../../src/cli/connect/connect-to-cluster.ts';
 import * as stdout from '../../../src/cli/output/stdout.ts';
 import * as nodeConnections from '../../../src/client/connection/node-connection.ts';

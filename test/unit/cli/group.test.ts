@@ -4,11 +4,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { encodeMemberAssignment } from '../../../src/client/consumer/assigner-protocol.ts';
 import type { FlotillaConnection } from '../../../src/client/connection/node-connection.ts';
-import {
-  mayReadAgain,
-  retrying,
-  retryingAtStart,
-} from '../../../src/cli/connect/cluster-client.ts';
+import { mayReadAgain, retrying, retryingAtStart } from '../../../src/cli/connect/retry-rules.ts';
 import { renderGroup } from '../../../src/cli/commands/group.ts';
 import type { StartAt } from '../../../src/cli/consume/parse-offset-option.ts';
 import {

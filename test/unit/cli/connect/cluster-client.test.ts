@@ -1,16 +1,15 @@
 // Goal: the client reconnects automatically, and retries only what is safe. Method: fake
 // connections.
 import { expect, test } from 'vitest';
+import { ClusterClient, type Connection } from '../../../../src/cli/connect/cluster-client.ts';
 import {
-  ClusterClient,
   outcomeOf,
   mayReadAgain,
   mayWriteAgain,
-  NoBrokerReachable,
   retrying,
   retryingAtStart,
-  type Connection,
-} from '../../../../src/cli/connect/cluster-client.ts';
+} from '../../../../src/cli/connect/retry-rules.ts';
+import { NoBrokerReachable } from '../../../../src/cli/connect/no-broker-reachable.ts';
 import { CliError } from '../../../../src/cli/cli-error.ts';
 import { BrokerError } from '../../../../src/model/errors.ts';
 
