@@ -73,6 +73,7 @@ import type { BrokerRegistration } from './metadata/entities.ts';
 import { unfencedBrokers } from './metadata/fenced-brokers.ts';
 import { findDataPlace } from './nodejs/find-data-place.ts';
 import { foreignFileIn, refusalForRoot } from './nodejs/data-directory-owner.ts';
+import { ProblemError, withNext } from './model/problem.ts';
 
 export interface RunningBroker {
   readonly nodeId: NodeId;
@@ -98,7 +99,7 @@ export interface RunningBroker {
  * A startup error that the operator can fix. The message is one sentence that includes the next
  * step.
  */
-export class StartRefused extends Error {
+export class StartRefused extends ProblemError {
   override readonly name = 'StartRefused';
 }
 
@@ -253,7 +254,7 @@ export async function openTls(
     );
     return tls;
   } catch (error) {
-    throw error instanceof TlsFilesFault ? new StartRefused(error.message) : error;
+    throw error instanceof TlsFilesFault ? new StartRefused(error) : error;
   }
 }
 
@@ -541,7 +542,10 @@ export async function lockData(
     if (!(error instanceof DiskFault)) throw error;
     if (error.kind === 'not-found') {
       throw new StartRefused(
-        `There is no data directory ${directory}; if this broker has run before, mount its volume, or correct --data or data.dir. Otherwise see how to create one with "npx flotilla broker format --help" or, if this broker has lost its disk, how to join as a new broker: npx flotilla broker join --help`,
+        withNext(
+          `There is no data directory ${directory}`,
+          'if this broker has run before, mount its volume, or correct --data or data.dir. Otherwise see how to create one with "npx flotilla broker format --help" or, if this broker has lost its disk, how to join as a new broker: npx flotilla broker join --help',
+        ),
       );
     }
     if (error.kind === 'not-permitted') {

@@ -26,7 +26,7 @@ import type {
   TransactionResponseOf,
 } from './transaction/requests.ts';
 import type { AdminOperation } from './admin-operation-interface.ts';
-import type { Problem } from '../model/problem.ts';
+import type { Problem, ErrorDetail } from '../model/problem.ts';
 
 export type { ProducerIdentity } from '../model/transaction-types.ts';
 export type { FollowerProgress, ReplicaState } from '../model/replica-state.ts';
@@ -183,7 +183,7 @@ export interface ClusterDescription {
 export interface TopicDescription {
   readonly name: string;
   readonly topicId?: Uuid;
-  readonly error?: { readonly name: string; readonly message: string };
+  readonly error?: ErrorDetail & { readonly name: string };
   readonly partitions: readonly PartitionLeadership[];
   /** Set if `partitions` may be incomplete. */
   readonly partitionCount?: number;

@@ -69,6 +69,7 @@ import {
 import { isInSync } from '../partition/in-sync-replicas.ts';
 import { logEndOffset, positionPair } from '../partition/kafka-offsets.ts';
 import type { MetadataGate } from '../cluster/metadata/metadata-gate.ts';
+import { withNext } from '../model/problem.ts';
 
 export interface LocalReplicasOptions {
   readonly self: NodeId;
@@ -206,8 +207,8 @@ export class LocalReplicas implements OwnReplicas {
     if (state.fault === undefined) return state;
     const needsRestart =
       state.role === 'failed' && replica.key === partitionKey(METADATA_PARTITION);
-    const advice = this.adviceFor(replica.key) || (needsRestart ? '; start it again' : '');
-    return { ...state, fault: `${state.fault}${advice}` };
+    const advice = this.adviceFor(replica.key) || (needsRestart && 'start it again');
+    return advice ? { ...state, fault: `${state.fault}; ${advice}` } : state;
   }
 
   replicaOf(tp: TopicPartition): Replica {
@@ -299,10 +300,9 @@ export class LocalReplicas implements OwnReplicas {
     if (replica !== undefined) return { replica, topicId: id.topicId };
     const damage = host.failures.ofOpening(key);
     if (damage !== undefined) {
-      throw new BrokerError(
-        'KAFKA_STORAGE_ERROR',
-        `This replica of ${showTopicPartition(tp)} has failed: ${damage}${this.adviceFor(key)}`,
-      );
+      const text = `This replica of ${showTopicPartition(tp)} has failed: ${damage}`;
+      const next = this.adviceFor(key);
+      throw new BrokerError('KAFKA_STORAGE_ERROR', next ? withNext(text, next) : text);
     }
     throw new BrokerError(
       'NOT_LEADER_OR_FOLLOWER',
@@ -322,7 +322,7 @@ export class LocalReplicas implements OwnReplicas {
     const { host } = this.modules;
     if (key !== partitionKey(METADATA_PARTITION) || !host.failures.lostLogs.has(key)) return '';
     if (host.leadership.get(key)?.leader === undefined) return '';
-    return `; add a new broker, then replace this one with: npx flotilla broker replace ${this.options.self} NEW_ID`;
+    return `add a new broker, then replace this one with: npx flotilla broker replace ${this.options.self} NEW_ID`;
   }
 }
 

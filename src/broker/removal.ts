@@ -6,6 +6,7 @@ import type { MetadataImage } from '../metadata/metadata-image.ts';
 import type { NodeId } from '../model/ids.ts';
 import { StorageRefused } from '../storage/unusable-directory-error.ts';
 import { discardAdvice } from '../model/discard-advice.ts';
+import { withNext } from '../model/problem.ts';
 
 interface Removal {
   readonly nodeId: NodeId;
@@ -37,7 +38,10 @@ export function removalError(
       : `${discard} and then run "npx flotilla broker join"`;
   if (image.brokerState(nodeId) === 'removed' && successor === undefined) {
     return new StorageRefused(
-      `Broker ${nodeId} was removed from the cluster, which no longer uses its data; to add it again as a new broker, ${rejoin}.`,
+      withNext(
+        `Broker ${nodeId} was removed from the cluster, which no longer uses its data`,
+        `to add it again as a new broker, ${rejoin}`,
+      ),
     );
   }
   const newer =
@@ -48,6 +52,9 @@ export function removalError(
       ? `${newer} Start the broker with that directory, which a mount may now hide, and discard nothing while a partition has no leader.`
       : `It and broker ${yieldedTo} were recovered separately, and only that broker's cluster continues.`;
   return new StorageRefused(
-    `Broker ${nodeId} was removed from the cluster. ${why} If a recovery has fenced broker ${nodeId}, ${dataDir} may hold the last copy of acknowledged records; if that fence was a mistake, see "Take back a wrong fence" in docs/operate/recovery.md. Otherwise, save each topic with "npx flotilla log export --data ${shellOperand(dataDir)} --topic TOPIC", and only then, to add it again as a new broker, ${rejoin}.`,
+    withNext(
+      `Broker ${nodeId} was removed from the cluster. ${why} If a recovery has fenced broker ${nodeId}, ${dataDir} may hold the last copy of acknowledged records`,
+      `if that fence was a mistake, see "Take back a wrong fence" in docs/operate/recovery.md. Otherwise, save each topic with "npx flotilla log export --data ${shellOperand(dataDir)} --topic TOPIC", and only then, to add it again as a new broker, ${rejoin}`,
+    ),
   );
 }

@@ -1,13 +1,13 @@
 import { shellOperand } from '../base/shell-quoting.ts';
 import type { BrokerApi, TopicDescription } from '../api/broker-api.ts';
 import { nearestName } from '../base/nearest-name.ts';
-import { undoCommandIn } from '../metadata/deleted-topics.ts';
 import { BrokerError, type ErrorName } from '../model/errors.ts';
 import { topicNameFault, type TopicPartition } from '../model/topic-partition.ts';
 import { CliError } from './cli-error.ts';
 import { isBrokerError } from './connect/retry-rules.ts';
 import { partitionsIn } from '../api/views/unavailable-partitions.ts';
 import { leaderlessIn } from '../record/keyless-partition.ts';
+import { withNext, type ErrorDetail } from '../model/problem.ts';
 
 /**
  * This error has its own class so that the CLI can recognize it and suggest a topic with a similar
@@ -16,8 +16,8 @@ import { leaderlessIn } from '../record/keyless-partition.ts';
 export class UnknownTopic extends BrokerError {
   readonly topic: string;
 
-  constructor(topic: string, message: string) {
-    super('UNKNOWN_TOPIC_OR_PARTITION', message);
+  constructor(topic: string, detail: ErrorDetail) {
+    super('UNKNOWN_TOPIC_OR_PARTITION', detail);
     this.topic = topic;
   }
 }
@@ -38,12 +38,15 @@ export async function findTopic(
   const [topic] = await broker.describeTopics([name]);
   if (topic === undefined) throw new BrokerError('UNKNOWN_TOPIC_OR_PARTITION');
   const { error, partitions } = topic;
-  if (error?.name === 'UNKNOWN_TOPIC_OR_PARTITION') throw new UnknownTopic(name, error.message);
-  if (error !== undefined) throw new BrokerError(error.name as ErrorName, error.message);
+  if (error?.name === 'UNKNOWN_TOPIC_OR_PARTITION') throw new UnknownTopic(name, error);
+  if (error !== undefined) throw new BrokerError(error.name as ErrorName, error);
   if (partition !== undefined && !partitions.some((one) => one.partition === partition)) {
     throw new BrokerError(
       'UNKNOWN_TOPIC_OR_PARTITION',
-      `Topic "${name}" has no partition ${partition}; list its partitions with: npx flotilla topic describe ${shellOperand(name)}`,
+      withNext(
+        `Topic "${name}" has no partition ${partition}`,
+        `list its partitions with: npx flotilla topic describe ${shellOperand(name)}`,
+      ),
     );
   }
   return topic;
@@ -72,9 +75,9 @@ export async function askPartition<T>(
  */
 export async function suggestTopic(
   broker: BrokerApi,
-  { topic, message }: UnknownTopic,
+  { topic, reason }: UnknownTopic,
 ): Promise<CliError | undefined> {
-  if (undoCommandIn(message) !== undefined) return undefined;
+  if (reason === 'topic-deleted') return undefined;
   const names = (await broker.describeTopics()).map(({ name }) => name);
   const nearest = nearestName(
     topic,

@@ -137,5 +137,5 @@ function parseVoter(text: string): VoterArgument {
 
 export function parseId(text: string): string {
   if (isUuidText(text)) return text;
-  throw new InvalidArgumentError('It must be an id; create one with: npx flotilla broker new-id');
+  throw new InvalidArgumentError('It must be an id; create one with "npx flotilla broker new-id".');
 }

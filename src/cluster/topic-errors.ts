@@ -4,6 +4,7 @@ import type { MetadataImage } from '../metadata/metadata-image.ts';
 import { BrokerError } from '../model/errors.ts';
 import { METADATA_TOPIC, STREAM_TABLE_TOPIC, topicNameFault } from '../model/topic-partition.ts';
 import { GROUPS_TOPIC, SCHEDULE_TOPIC, TRANSACTIONS_TOPIC } from '../model/topic-partition.ts';
+import { withNext } from '../model/problem.ts';
 
 /** The maximum length of a topic name in error messages. Longer names are truncated. */
 const SHOWN_CHARACTERS_MAX = 60;
@@ -56,7 +57,10 @@ export function unknownTopic(
     illegalName(name) ??
     new BrokerError(
       'UNKNOWN_TOPIC_OR_PARTITION',
-      `There is no topic "${name}"; create it with: npx flotilla topic create ${shellOperand(name)}`,
+      withNext(
+        `There is no topic "${name}"`,
+        `create it with: npx flotilla topic create ${shellOperand(name)}`,
+      ),
     )
   );
 }
@@ -97,7 +101,10 @@ export function rejectReadOfScheduleTopic(name: string): void {
   if (name !== SCHEDULE_TOPIC) return;
   throw new BrokerError(
     'TOPIC_AUTHORIZATION_FAILED',
-    `Clients may not read ${SCHEDULE_TOPIC}; list pending records with: npx flotilla scheduled list TOPIC`,
+    withNext(
+      `Clients may not read ${SCHEDULE_TOPIC}`,
+      'list pending records with: npx flotilla scheduled list TOPIC',
+    ),
   );
 }
 

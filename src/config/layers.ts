@@ -14,9 +14,10 @@ import {
 import { kindOf, type SettingKind } from './setting-definition.ts';
 import { SETTING_NAMES, SETTINGS } from './settings.ts';
 import { adviceOn, type UnknownSetting } from './unknown-settings.ts';
+import { ProblemError } from '../model/problem.ts';
 
 /** A one-line message for the author of the configuration. */
-export class ConfigError extends Error {
+export class ConfigError extends ProblemError {
   override readonly name = 'ConfigError';
 }
 

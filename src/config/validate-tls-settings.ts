@@ -5,6 +5,7 @@ import { ConfigError } from './layers.ts';
 import { parseNameMapping } from './principal-mapping.ts';
 import type { SettingName } from './settings.ts';
 import type { BrokerConfig } from './resolved-config.ts';
+import { withNext } from '../model/problem.ts';
 
 /** True if clients of a listener with this protocol must authenticate. */
 export function requiresAuthentication(config: BrokerConfig, protocol: SecurityProtocol): boolean {
@@ -49,6 +50,9 @@ export function checkTls(config: BrokerConfig, listeners: readonly ProtectedList
 function requireFile(name: SettingName, value: string | undefined, reason: string): void {
   if (value !== undefined) return;
   throw new ConfigError(
-    `${name} is not set, but ${reason}; set it to a PEM file (npx flotilla cert dev creates some to try).`,
+    withNext(
+      `${name} is not set, but ${reason}`,
+      'set it to a PEM file (npx flotilla cert dev creates some to try).',
+    ),
   );
 }

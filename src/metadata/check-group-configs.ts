@@ -9,6 +9,7 @@ import type { GroupConfigEntry } from '../model/group-configs.ts';
 import { defaultOf, GROUP_SETTINGS, compute } from './group-configs.ts';
 import { changedConfigs, type MetadataImage } from './metadata-image.ts';
 import { topicConfigOf } from './topic-configs.ts';
+import { withNext, type ErrorDetail } from '../model/problem.ts';
 
 const NAMES = Object.keys(GROUP_SETTINGS);
 const DEAD_LETTER_TOPIC = 'errors.deadletterqueue.topic.name';
@@ -95,13 +96,20 @@ function checkDeadLetterTopic(name: string, { image, broker }: ConfigContext): v
   const topic = image.topic(name);
   if (topic === undefined) {
     if (broker.errorsDeadletterqueueAutoCreateTopicsEnable) return;
-    throw invalid(
-      `There is no topic ${name} for dead letters; create it: ${createDeadLetterTopic(name)}`,
-    );
+    throw invalid({
+      ...withNext(
+        `There is no topic ${name} for dead letters`,
+        `create it: ${createDeadLetterTopic(name)}`,
+      ),
+      reason: 'no-dead-letter-topic',
+    });
   }
   if (topicConfigOf(topic.configs, broker).errorsDeadletterqueueGroupEnable) return;
   throw invalid(
-    `The topic ${name} does not accept dead letters; allow them: npx flotilla topic config ${name} --set errors.deadletterqueue.group.enable=true`,
+    withNext(
+      `The topic ${name} does not accept dead letters`,
+      `allow them: npx flotilla topic config ${name} --set errors.deadletterqueue.group.enable=true`,
+    ),
   );
 }
 
@@ -129,6 +137,6 @@ export function describeGroupConfigs(
   });
 }
 
-function invalid(message: string): BrokerError {
+function invalid(message: string | ErrorDetail): BrokerError {
   return new BrokerError('INVALID_CONFIG', message);
 }

@@ -20,6 +20,7 @@ import type { Topic } from './entities.ts';
 import type { EntriesChange, Entry } from './entries.ts';
 import type { MetadataImage } from './metadata-image.ts';
 import { idFromWire, idToWire, type Properties } from './protobuf-field-conversions.ts';
+import { withNext } from '../model/problem.ts';
 
 type Entries = Pick<MetadataImage, 'entries'>;
 
@@ -98,15 +99,12 @@ export function closureOf(image: Entries, topicId: string): Closure | undefined 
   return readJson(image, { kind: CLOSED_TOPICS, key: topicId }) as Closure | undefined;
 }
 
-/** Rejects a write although the client's metadata is right. */
-export class TopicClosed extends BrokerError {}
-
 export function rejectWhileClosed(image: MetadataImage, topicId: Uuid): void {
   if (!image.entries(CLOSED_TOPICS).has(topicId)) return;
-  throw new TopicClosed(
-    'THROTTLING_QUOTA_EXCEEDED',
-    `The topic ${image.topicById(topicId)?.name ?? topicId} accepts no records, because it is being deleted.`,
-  );
+  throw new BrokerError('THROTTLING_QUOTA_EXCEEDED', {
+    reason: 'topic-closed',
+    message: `The topic ${image.topicById(topicId)?.name ?? topicId} accepts no records, because it is being deleted.`,
+  });
 }
 
 export interface RestorableTopic {
@@ -135,20 +133,19 @@ export function undoCommandOf(topicId: string): string {
   return `npx flotilla restore --topic=${topicId}`;
 }
 
-/** A topic's description has only the text of its error, also for clients of other versions. */
-export function undoCommandIn(message: string): string | undefined {
-  return /npx flotilla restore --topic=[\w-]+$/.exec(message)?.[0];
-}
-
 /** The error for a name that no topic has, if a deleted topic of that name can be restored. */
 export function deletedTopicError(image: Entries, name: string): BrokerError | undefined {
   const deleted = restorableTopicOf(image, name);
   if (deleted === undefined) return undefined;
   const time = new Date(deleted.deletedMs).toISOString();
-  return new BrokerError(
-    'UNKNOWN_TOPIC_OR_PARTITION',
-    `The topic "${name}" was deleted at ${time}, so its reads and tables must be opened again once it is back. Unless its restore is under way, create it to start over without its records, or restore it with: ${undoCommandOf(deleted.topicId)}`,
-  );
+  return new BrokerError('UNKNOWN_TOPIC_OR_PARTITION', {
+    ...withNext(
+      `The topic "${name}" was deleted at ${time}, so its reads and tables must be opened again once it is back.`,
+      `Unless its restore is under way, create it to start over without its records, or restore it with: ${undoCommandOf(deleted.topicId)}`,
+    ),
+    reason: 'topic-deleted',
+    subject: deleted.topicId,
+  });
 }
 
 /**

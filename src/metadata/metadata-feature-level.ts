@@ -9,6 +9,7 @@
  */
 import { BrokerError } from '../model/errors.ts';
 import { requireFormed, type FormingImage } from './forming.ts';
+import { withNext } from '../model/problem.ts';
 
 /** The highest metadata level (the cluster's feature version) that this release writes. */
 export const METADATA_LEVEL = 13;
@@ -43,6 +44,9 @@ export function requireLevel(image: FormingImage, needed: number, what: string):
   requireFormed(image, what);
   throw new BrokerError(
     'UNSUPPORTED_VERSION',
-    `${what} only after the whole cluster is upgraded: upgrade all brokers, then run: npx flotilla cluster upgrade --finalize`,
+    withNext(
+      `${what} only after the whole cluster is upgraded`,
+      'upgrade all brokers, then run: npx flotilla cluster upgrade --finalize',
+    ),
   );
 }

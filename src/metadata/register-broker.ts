@@ -6,6 +6,7 @@ import type { MetadataImage } from './metadata-image.ts';
 import type { BrokerRegistration } from './entities.ts';
 import { DONE, type MetadataRequestOf } from './controller-requests.ts';
 import { discardAdvice } from '../model/discard-advice.ts';
+import { withNext } from '../model/problem.ts';
 
 const RACK_LENGTH_MAX = 255;
 /** The limit on HTTP and Kafka listeners combined. */
@@ -31,22 +32,28 @@ export function registerBroker(
   }
   const before = image.broker(broker.nodeId);
   if (image.brokerState(broker.nodeId) === 'removed') {
-    throw new BrokerError(
-      'DUPLICATE_BROKER_REGISTRATION',
-      `Broker ${broker.nodeId} was removed from this cluster, and its id cannot be reused; let it join under a new node id.`,
-    );
+    throw new BrokerError('DUPLICATE_BROKER_REGISTRATION', {
+      reason: 'broker-removed',
+      message: `Broker ${broker.nodeId} was removed from this cluster, and its id cannot be reused; let it join under a new node id.`,
+    });
   }
   if (before !== undefined && before.directoryId !== broker.directoryId) {
     throw new BrokerError(
       'DUPLICATE_BROKER_REGISTRATION',
-      `Broker ${broker.nodeId} is registered with the data directory ${before.directoryId}, but now has ${broker.directoryId}: a wiped disk must not vote again, so restore the old directory, or ${discardAdvice(broker.nodeId)} and let this machine join under a new node id. Only if no broker ${broker.nodeId} is still running, run: npx flotilla broker replace ${broker.nodeId} NEW_ID`,
+      withNext(
+        `Broker ${broker.nodeId} is registered with the data directory ${before.directoryId}, but now has ${broker.directoryId}: a wiped disk must not vote again, so restore the old directory, or ${discardAdvice(broker.nodeId)} and let this machine join under a new node id.`,
+        `Only if no broker ${broker.nodeId} is still running, run: npx flotilla broker replace ${broker.nodeId} NEW_ID`,
+      ),
     );
   }
   // A new broker that has copied a part of a log would look like a survivor.
   if (before === undefined && (isRecovering || unrecoveredBrokers(image).length > 0)) {
     throw new BrokerError(
       'COORDINATOR_LOAD_IN_PROGRESS',
-      'A recovery is under way, and new brokers can join when it has finished; see: npx flotilla cluster health',
+      withNext(
+        'A recovery is under way, and new brokers can join when it has finished',
+        'see: npx flotilla cluster health',
+      ),
     );
   }
   const { level = 0 } = broker;

@@ -18,6 +18,7 @@ import type { Topic } from './entities.ts';
 import { unfencedBrokers } from './fenced-brokers.ts';
 import type { MetadataImage } from './metadata-image.ts';
 import { TOPIC_SETTINGS, topicConfigOf } from './topic-configs.ts';
+import { withNext } from '../model/problem.ts';
 
 type Changes = ReadonlyMap<string, string | null>;
 
@@ -34,10 +35,8 @@ export function deletionRefusal(
   const reason = isOwn
     ? `The topic ${topic.name} is protected by its config ${DELETE_ENABLE}=false.`
     : `The topic ${topic.name} was not deleted, because a broker has ${DELETE_ENABLE}=false.`;
-  return new BrokerError(
-    'TOPIC_DELETION_DISABLED',
-    `${reason} To delete it, first run: ${liftCommand(topic.name)}`,
-  );
+  const next = `To delete it, first run: ${liftCommand(topic.name)}`;
+  return new BrokerError('TOPIC_DELETION_DISABLED', withNext(reason, next));
 }
 
 /** Returns the error for deleting records by offset, or undefined if the protection allows it. */
@@ -102,6 +101,9 @@ function isObsoleteCheckpoints(image: MetadataImage, { name, configs }: Topic): 
 function violation({ name }: Topic, consequence: string): BrokerError {
   return new BrokerError(
     'POLICY_VIOLATION',
-    `The topic ${name} is protected by its config ${DELETE_ENABLE}=false, so ${consequence}. To lift the protection, run: ${liftCommand(name)}`,
+    withNext(
+      `The topic ${name} is protected by its config ${DELETE_ENABLE}=false, so ${consequence}.`,
+      `To lift the protection, run: ${liftCommand(name)}`,
+    ),
   );
 }

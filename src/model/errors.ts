@@ -4,6 +4,7 @@
  */
 import type { Offset } from './ids.ts';
 import type { ProduceTrace } from './produce-latency-trace.ts';
+import { ProblemError, type ErrorDetail } from './problem.ts';
 
 /** `maybe` means that the write may have happened or may still happen. */
 export type Written = 'no' | 'maybe' | 'yes';
@@ -623,10 +624,10 @@ export interface LogRange {
 }
 
 /**
- * The error that broker operations throw. The message is one human-readable sentence, and includes
- * the next step if there is one.
+ * The error that broker operations throw. The name and the code are Kafka's, and `reason` tells apart
+ * their causes.
  */
-export class BrokerError extends Error {
+export class BrokerError extends ProblemError {
   override readonly name = 'BrokerError';
 
   readonly errorName: ErrorName;
@@ -644,8 +645,10 @@ export class BrokerError extends Error {
   declare trace?: ProduceTrace;
   /** Set if the client's own quota rejected the request: how long to wait before the next one. */
   declare throttleMs?: number;
+  /** Set if no broker is reachable: the error of each attempt. */
+  declare failures?: readonly unknown[];
 
-  constructor(errorName: ErrorName, detail?: string, logRange?: LogRange) {
+  constructor(errorName: ErrorName, detail?: string | ErrorDetail, logRange?: LogRange) {
     super(detail ?? ERRORS[errorName].message);
     this.errorName = errorName;
     this.logRange = logRange;

@@ -86,8 +86,7 @@ export async function lockByAnnouncement(
   await announce();
   const sign = new LockHeartbeat(`${path}/${own}`, whenGone, times);
   try {
-    const holder = await otherHolder(path, own, { processes, sign });
-    if (holder !== undefined) throw new DiskFault('locked', path, holder);
+    await rejectOtherHolder(path, own, { processes, sign });
     if (!(await sign.give())) throw new DiskFault('locked', path, 'another process was faster');
     isHeld = true;
   } catch (error) {
@@ -173,14 +172,14 @@ interface Probes {
 }
 
 /**
- * Returns a description of any other live process that has a file in the lock directory, and
+ * Throws if any other live process has a file in the lock directory, and
  * removes the files of dead processes.
  */
-async function otherHolder(
+async function rejectOtherHolder(
   path: string,
   own: string,
   { processes, sign }: Probes,
-): Promise<string | undefined> {
+): Promise<void> {
   const self = announcementOf(own)!;
   const elsewhere: (Watched & { readonly name: string })[] = [];
   for (const name of await asDiskFault(path, readdir(path))) {
@@ -188,7 +187,7 @@ async function otherHolder(
     if (other === undefined || name === own) continue;
     if (seeEachOther(self, other)) {
       const holder = await holderHere(path, name, { ...other, processes });
-      if (holder !== undefined) return sentenceOf(holder, path);
+      if (holder !== undefined) throw heldBy(holder, path);
       await remove(path, name);
     } else {
       const isSameMachine = isOfSameBoot(self, other);
@@ -196,16 +195,19 @@ async function otherHolder(
     }
   }
   if ((await asDiskFault(path, sign.findLiving(elsewhere))) !== undefined) {
-    return `a process in another container or on another machine holds the lock ${path}`;
+    throw new DiskFault(
+      'locked',
+      path,
+      `a process in another container or on another machine holds the lock ${path}`,
+    );
   }
   for (const { name } of elsewhere) await remove(path, name);
-  return undefined;
 }
 
-function sentenceOf({ pid, isCertain }: Holder, path: string): string {
-  return isCertain
-    ? `process ${pid} holds the lock ${path}`
-    : `process ${pid} seems to hold the lock ${path}, which may be removed if that process is not a broker`;
+function heldBy({ pid, isCertain }: Holder, path: string): DiskFault {
+  if (isCertain) return new DiskFault('locked', path, `process ${pid} holds the lock ${path}`);
+  const message = `process ${pid} seems to hold the lock ${path}, which may be removed if that process is not a broker`;
+  return Object.assign(new DiskFault('locked', path, message), { doubtfulPid: pid });
 }
 
 /**

@@ -2,6 +2,7 @@
 import { BrokerError } from '../model/errors.ts';
 import type { Logger } from '../platform/logger.ts';
 import type { Effect } from '../raft/effects.ts';
+import { withNext } from '../model/problem.ts';
 
 type TransferEnded = Extract<Effect, { kind: 'transfer-ended' }>;
 
@@ -27,7 +28,10 @@ export class PendingTransfers {
     this.refuseAll(
       new BrokerError(
         'ELIGIBLE_LEADERS_NOT_AVAILABLE',
-        `Broker ${to} did not take over ${name} (${outcome}); see: npx flotilla raft describe ${name}`,
+        withNext(
+          `Broker ${to} did not take over ${name} (${outcome})`,
+          `see: npx flotilla raft describe ${name}`,
+        ),
       ),
     );
   }

@@ -91,6 +91,8 @@ export class DiskFault extends Error {
 
   readonly kind: DiskFaultKind;
   readonly path: string;
+  /** With `locked`: the pid of the holder, if it may be another program that has reused it. */
+  declare doubtfulPid?: number;
 
   constructor(kind: DiskFaultKind, path: string, message: string) {
     super(message);

@@ -236,10 +236,10 @@ export function keyNotAllowed(topic: string, { prefixes, exact }: AllowedKeys): 
     ...(prefixes.length > 0 ? [`begin with ${prefixes.join(' or ')}`] : []),
     ...(exact.length > 0 ? [`equal ${exact.join(' or ')}`] : []),
   ];
-  return new BrokerError(
-    'TOPIC_AUTHORIZATION_FAILED',
-    `This token is for keys of ${topic} that ${conditions.join(', or ')}.`,
-  );
+  return new BrokerError('TOPIC_AUTHORIZATION_FAILED', {
+    reason: 'key-not-granted',
+    message: `This token is for keys of ${topic} that ${conditions.join(', or ')}.`,
+  });
 }
 
 export function patternsOf({ prefixes, exact }: AllowedKeys): KeyPattern[] {

@@ -20,6 +20,7 @@ import { refused, type Identity, type MechanismExchange } from './sasl-exchange.
 import { PasswordChecks } from './password-checks.ts';
 import { PlainExchange } from './plain-exchange.ts';
 import { ScramExchange } from './scram-exchange.ts';
+import { withNext } from '../model/problem.ts';
 
 export interface AuthenticationSettings {
   /** The SASL mechanisms to offer, in order of preference. */
@@ -131,10 +132,10 @@ class Attempt implements SaslExchange {
       const stale = hasPassword ? users.staleReason?.() : undefined;
       await this.passed(beganMs);
       if (stale === undefined) throw error;
-      throw new BrokerError(
-        'LEADER_NOT_AVAILABLE',
-        `${error.message} ${stale}; if the password is new, try another broker.`,
-      );
+      throw new BrokerError('LEADER_NOT_AVAILABLE', {
+        ...withNext(`${error.message} ${stale}`, 'if the password is new, try another broker.'),
+        reason: 'stale-password',
+      });
     }
   }
 

@@ -12,6 +12,7 @@ import { decodeHardStateFile, encodeHardStateFile } from './hard-state-file.ts';
 import { encodeBounds, JOURNAL_FILES, NO_WRITES } from './journal/bounds-file.ts';
 import { StorageDamaged, StorageRefused } from './unusable-directory-error.ts';
 import { discardAdvice } from '../model/discard-advice.ts';
+import { withNext } from '../model/problem.ts';
 
 export const META_PROPERTIES = 'meta.properties';
 export const HARD_STATE = 'hard-state';
@@ -127,7 +128,10 @@ export async function requireUnformatted(
   if (names.includes(META_PROPERTIES)) {
     const id = await claimedNodeId(disk, `${directory}/${META_PROPERTIES}`);
     throw new StorageRefused(
-      `${directory} is already formatted; start the broker with it. If that broker is damaged or was removed, keep the path, and ${discardAdvice(id, directory)}.`,
+      withNext(
+        `${directory} is already formatted`,
+        `start the broker with it. If that broker is damaged or was removed, keep the path, and ${discardAdvice(id, directory)}`,
+      ),
     );
   }
   await rejectRemains(disk, directory);
@@ -144,7 +148,10 @@ async function rejectRemains(disk: Disk, directory: string): Promise<void> {
   if ((await readWholeFile(disk, `${directory}/${DISCARDED}`)) !== undefined) {
     const id = await claimedNodeId(disk, `${directory}/${DISCARDED}`);
     throw new StorageRefused(
-      `${directory} holds a partly discarded broker; to finish, ${discardAdvice(id, directory)}.`,
+      withNext(
+        `${directory} holds a partly discarded broker`,
+        `to finish, ${discardAdvice(id, directory)}`,
+      ),
     );
   }
   if (await hasVotes(disk, directory)) {
@@ -204,7 +211,10 @@ export async function readMetaProperties(disk: Disk, directory: string): Promise
   if (bytes === undefined) {
     await rejectRemains(disk, directory);
     throw new StorageRefused(
-      `${directory} is not formatted; format it with: npx flotilla broker format --data ${directory} ...`,
+      withNext(
+        `${directory} is not formatted`,
+        `format it with: npx flotilla broker format --data ${directory} ...`,
+      ),
     );
   }
   return decodeMeta(bytes, path);

@@ -1,10 +1,11 @@
 import { discardAdvice } from '../model/discard-advice.ts';
+import { ProblemError } from '../model/problem.ts';
 
 /**
  * Thrown when the broker must not use its data directory. The message is one sentence that tells
  * the operator what is wrong and what to do.
  */
-export class StorageRefused extends Error {
+export class StorageRefused extends ProblemError {
   override readonly name = 'StorageRefused';
 }
 

@@ -9,6 +9,7 @@ import { createSecureContext } from 'node:tls';
 import { NotText, textOf } from '../base/decode-text.ts';
 import type { Logger } from '../platform/logger.ts';
 import { comesFrom, firstToExpire, renewalOf, type ChainLink } from './certificate-chain.ts';
+import { ProblemError, withNext } from '../model/problem.ts';
 
 export interface TlsPaths {
   readonly certificate: string;
@@ -25,7 +26,7 @@ export interface TlsMaterial {
 }
 
 /** An error in the broker's TLS files. Its message is one sentence that names the file. */
-export class TlsFilesFault extends Error {
+export class TlsFilesFault extends ProblemError {
   override readonly name = 'TlsFilesFault';
 }
 
@@ -223,7 +224,10 @@ async function readText(setting: string, path: string): Promise<string> {
     const { code, message } = error as NodeJS.ErrnoException;
     if (code === 'ENOENT')
       throw new TlsFilesFault(
-        `${setting} is ${path}, which does not exist; correct it, or create files to try TLS with: npx flotilla cert dev`,
+        withNext(
+          `${setting} is ${path}, which does not exist`,
+          'correct it, or create files to try TLS with: npx flotilla cert dev',
+        ),
       );
     if (code === 'EACCES')
       throw new TlsFilesFault(

@@ -1,5 +1,6 @@
 import { shellWord } from '../../base/shell-quoting.ts';
 import { BrokerError, type ErrorName } from '../../model/errors.ts';
+import { withNext } from '../../model/problem.ts';
 
 /**
  * The error of one group or partition in a response, which has no message of its own. `operation`
@@ -16,6 +17,6 @@ export function itemError(
   const right = `${operation} ${resource} ${shellWord(name)}`;
   return new BrokerError(
     error,
-    `This client may not ${right}; to allow it: npx flotilla acl add USER ${right}`,
+    withNext(`This client may not ${right}`, `to allow it: npx flotilla acl add USER ${right}`),
   );
 }

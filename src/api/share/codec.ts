@@ -25,6 +25,7 @@ import {
   type TopicShare,
 } from './requests.ts';
 import { plainBytes } from '../../base/bytes.ts';
+import { obstacleKindOf } from '../wire/old-sentences.ts';
 
 const messages = flotilla.share.v1;
 type WireRequest = flotilla.share.v1.ShareRequest.$Properties;
@@ -330,14 +331,23 @@ function shareOf({ topic, topicId, partitions }: WireShare): TopicShare {
 }
 
 function outcomeToWire({ topic, partition, error }: PartitionOutcome): WireOutcome {
-  return { topic, partition, error: error?.name ?? null, message: error?.message ?? '' };
+  return {
+    topic,
+    partition,
+    error: error?.name ?? null,
+    message: error?.message ?? '',
+    next: error?.next ?? '',
+  };
 }
 
 function outcomeOf(wire: WireOutcome): PartitionOutcome {
-  const { error, message } = wire;
+  const { error, message, next } = wire;
   if (!error) return topicPartitionOf(wire);
   const name = Object.hasOwn(ERRORS, error) ? (error as ErrorName) : 'UNKNOWN_SERVER_ERROR';
-  return { ...topicPartitionOf(wire), error: { name, message: message ?? '' } };
+  return {
+    ...topicPartitionOf(wire),
+    error: { name, message: message ?? '', ...(next && { next }) },
+  };
 }
 
 function fetchedToWire(one: FetchedPartition): WireOutcome {
@@ -377,6 +387,8 @@ function progressToWire(one: PartitionProgress): WireProgress {
     nextOffset,
     lag,
     obstacle,
+    obstacleKind: one.obstacleKind ?? null,
+    obstacleNext: one.obstacleNext ?? null,
     hasRecords,
     records,
     removed,
@@ -411,6 +423,7 @@ function progressOf(wire: WireProgress): PartitionProgress {
     nextOffset: wire.nextOffset ?? undefined,
     lag: wire.lag ?? undefined,
     obstacle: wire.obstacle ?? undefined,
+    ...(wire.obstacle && obstacleKindOf(wire.obstacle, wire)),
     records: wire.hasRecords ? records : undefined,
   };
 }

@@ -66,6 +66,7 @@ export function memberKey({ groupId, memberId }: ShareMember): string {
 export interface Problem {
   readonly name: ErrorName;
   readonly message: string;
+  readonly next?: string;
 }
 
 export interface PartitionOutcome extends TopicPartition {
@@ -168,6 +169,9 @@ export interface PartitionProgress extends TopicPartition {
   readonly lag?: number | undefined;
   readonly records?: readonly UnfinishedRecords[] | undefined;
   readonly obstacle?: string | undefined;
+  readonly obstacleKind?: 'dead-letters' | 'record-locks' | 'coordinator' | undefined;
+  /** A command that removes the obstacle. */
+  readonly obstacleNext?: string | undefined;
   readonly removed?: Removed | undefined;
   readonly isCompacted?: boolean | undefined;
   readonly delayed?: number | undefined;
@@ -411,3 +415,5 @@ export type ShareResponse =
 export type ShareRequestKind = ShareRequest['kind'];
 export type ShareRequestOf<Kind extends ShareRequestKind> = Extract<ShareRequest, { kind: Kind }>;
 export type ShareResponseOf<Kind extends ShareRequestKind> = Extract<ShareResponse, { kind: Kind }>;
+
+export type Obstacle = Pick<PartitionProgress, 'obstacle' | 'obstacleKind' | 'obstacleNext'>;

@@ -52,6 +52,10 @@ export interface HistoryEvent {
    */
   readonly loss?: string;
   readonly heardAtMs?: number;
+  /** With the loss 'left': the reason that the member gave. */
+  readonly memberReason?: string;
+  /** With the loss 'rejoin': 'join' or 'revocation'. */
+  readonly awaited?: string;
   /**
    * When the member's connection ended. The `connection` field gives the cause: 'closed' if the
    * member closed it, or 'silent' if the member stopped responding.

@@ -25,19 +25,22 @@ import {
   type Maybe,
 } from './protobuf-field-conversions.ts';
 import type { ProduceTrace } from '../../model/produce-latency-trace.ts';
+import { detailOf, type ErrorDetail } from '../../model/problem.ts';
+import { errorDetailIn } from './old-sentences.ts';
 
 const WAITED_FOR = ['synced-on-majority', 'appended-on-leader', 'sent'] as const;
 const CONFIG_SOURCES = ['default', 'broker', 'topic'] as const;
 
 export function errorResponseToWire(error: BrokerError): flotilla.v1.ErrorResponse.$Properties {
-  const { code, errorName, message, retriable, logRange = null, trace, faultyRecords } = error;
+  const { code, errorName, retriable, logRange = null, trace, faultyRecords } = error;
   const how = trace === undefined ? null : traceToWire(trace);
   const faulty = faultyRecords === undefined ? {} : { faultyRecords: [...faultyRecords] };
   const throttle = error.throttleMs === undefined ? {} : { throttleMs: error.throttleMs };
   return {
     code,
     name: errorName,
-    message,
+    reason: '',
+    ...detailOf(error),
     retriable,
     logRange,
     trace: how,
@@ -51,7 +54,7 @@ export function errorResponseFromWire(wire: flotilla.v1.ErrorResponse.$Propertie
   const { name, code, message, logRange } = wire;
   if (name && Object.hasOwn(ERRORS, name)) {
     const range = logRange ? logRangeFromWire(logRange) : undefined;
-    const error = new BrokerError(name as keyof typeof ERRORS, message ?? undefined, range);
+    const error = new BrokerError(name as keyof typeof ERRORS, detailFromWire(wire), range);
     if (wire.faultyRecords?.length) error.faultyRecords = wire.faultyRecords;
     if (typeof wire.throttleMs === 'number') error.throttleMs = wire.throttleMs;
     if (wire.trace) error.trace = traceFromWire(wire.trace);
@@ -59,6 +62,12 @@ export function errorResponseFromWire(wire: flotilla.v1.ErrorResponse.$Propertie
   }
   const known = errorNameOf(code ?? ERRORS.UNKNOWN_SERVER_ERROR.code);
   return new BrokerError(known, `${name || `error ${code}`}: ${message}`);
+}
+
+function detailFromWire(wire: flotilla.v1.TopicError.$Properties): ErrorDetail {
+  return detailOf(
+    typeof wire.reason === 'string' ? (wire as ErrorDetail) : errorDetailIn(wire.message ?? ''),
+  );
 }
 
 function logRangeFromWire(wire: flotilla.v1.LogRange.$Properties): LogRange {
@@ -199,7 +208,7 @@ export function topicDescriptionsToWire(
     topics: topics.map((topic) => ({
       name: topic.name,
       topicId: topic.topicId ?? null,
-      error: topic.error ?? null,
+      error: topic.error ? { reason: '', ...topic.error } : null,
       partitions: topic.partitions.map(leadershipToWire),
       partitionCount: topic.partitionCount ?? null,
     })),
@@ -217,7 +226,7 @@ function topicFromWire(wire: flotilla.v1.Topic.$Properties): TopicDescription {
   return {
     name: wire.name ?? '',
     ...(topicId ? { topicId: uuidOf(topicId) } : {}),
-    ...(error ? { error: { name: error.name ?? '', message: error.message ?? '' } } : {}),
+    ...(error ? { error: { name: error.name ?? '', ...detailFromWire(error) } } : {}),
     partitions: (wire.partitions ?? []).map(leadershipFromWire),
     ...(wire.partitionCount ? { partitionCount: wire.partitionCount } : {}),
   };

@@ -47,6 +47,7 @@ import type {
 } from '../../cluster/local-broker.ts';
 import { changeGroupConfigs, type GroupConfigsChange } from '../admin-operations/group-configs.ts';
 import { isResult } from '../../cluster/replicas/multi-partition-reads.ts';
+import { detailOf } from '../../model/problem.ts';
 
 const CLUSTER: Resource = { kind: 'cluster' };
 const ANY_TOPIC: Resource = { kind: 'any-topic' };
@@ -332,8 +333,7 @@ async function describeAllowed(
     // If the broker returned no entry for an authorized topic, omit it and let the caller handle
     // the missing entry.
     if (rejection === undefined) return allowed.next().value ?? [];
-    const { errorName, message } = rejection;
-    return { name, error: { name: errorName, message }, partitions: [] };
+    return { name, error: { name: rejection.errorName, ...detailOf(rejection) }, partitions: [] };
   });
 }
 

@@ -12,6 +12,7 @@ import { operation } from './define-admin-operation.ts';
 import { rejectProtected } from './reject-protected.ts';
 import { DONE, emptyIn, requestIn, responseIn, type WireRequest } from './codecs.ts';
 import { readJson, textIn } from '../../cluster/broker-query.ts';
+import { withNext } from '../../model/problem.ts';
 
 interface RepairRequest extends TopicPartition {
   readonly mode: RepairMode;
@@ -129,7 +130,10 @@ export const resetBucket = operation({
       if (waitedMs >= CLAIM_WAIT_MS) {
         throw new BrokerError(
           'REQUEST_TIMED_OUT',
-          'The controller has not started the new archive yet, and keeps trying; see why with: npx flotilla archive status',
+          withNext(
+            'The controller has not started the new archive yet, and keeps trying',
+            'see why with: npx flotilla archive status',
+          ),
         );
       }
       await sleep(broker.clock, CLAIM_POLL_MS);

@@ -43,7 +43,7 @@ export interface EmptyListenerHandlers {
  * The error text that an unformatted broker returns to the identity check of a starting broker.
  * Other brokers compare against this exact text, so do not change it.
  */
-export const NOT_FORMATTED = 'the data directory of this broker is not formatted yet';
+const NOT_FORMATTED = 'the data directory of this broker is not formatted yet';
 /**
  * How long a broker with an empty data directory waits for connections from an existing cluster
  * before it formats the directory. If this broker was a cluster member before it lost its data, the
@@ -76,7 +76,9 @@ export async function listenWhileEmpty(
         if (handlers.request && isFormationFrame(frame)) return handlers.request(connection, frame);
         const hello = helloIn(frame);
         if (hello?.isIdentityCheck === true) {
-          connection.send([encodeHello({ kind: 'refusal', reason: NOT_FORMATTED })]);
+          connection.send([
+            encodeHello({ kind: 'refusal', reason: NOT_FORMATTED, cause: 'unformatted' }),
+          ]);
           return;
         }
         if (hello !== undefined) handlers.dialedBy(hello);

@@ -30,10 +30,8 @@ import {
 import {
   LISTEN_FIRST_MS,
   listenWhileEmpty,
-  NOT_FORMATTED,
   type EmptyBrokerModules,
 } from './formation-listener.ts';
-import { WIPED } from '../../model/parsed-messages.ts';
 
 const RETRY_MS = 250;
 const SILENT_VOTER_TIMEOUT_MS = 30_000;
@@ -115,7 +113,6 @@ async function queryVoter(
   const opening = response?.opening;
   if (opening?.kind === 'hello') return 'agrees';
   if (opening?.kind !== 'refusal') return 'silent';
-  if (opening.reason === NOT_FORMATTED) return 'agrees';
-  const knows = opening.cause !== undefined || opening.reason.includes(WIPED);
-  return knows ? 'knows-this-broker' : 'silent';
+  if (opening.cause === 'unformatted') return 'agrees';
+  return opening.cause === undefined ? 'silent' : 'knows-this-broker';
 }

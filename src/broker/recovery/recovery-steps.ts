@@ -45,6 +45,7 @@ import { membersOf } from '../../raft/quorum.ts';
 import type { OperationContext } from '../admin-operations/operation-context.ts';
 import { PARTITIONS_AT_ONCE, rowOf, Survey, type Examined } from './survey.ts';
 import { mostComplete, newVoters } from './surviving-replicas.ts';
+import { withNext } from '../../model/problem.ts';
 
 /**
  * The lost metadata may have assigned producer ids that the surviving logs contain. A new producer
@@ -172,7 +173,10 @@ async function addEmptyReplicas(
     if (next === undefined) {
       throw new BrokerError(
         'POLICY_VIOLATION',
-        `No surviving broker accepts a replica of ${topic}/${partition}; run: npx flotilla broker undrain ${broker.self}`,
+        withNext(
+          `No surviving broker accepts a replica of ${topic}/${partition}`,
+          `run: npx flotilla broker undrain ${broker.self}`,
+        ),
       );
     }
     loads.of(topic).replicas.add(next);

@@ -72,6 +72,8 @@ export interface BenchReport {
   readonly isInterrupted: boolean;
   readonly failedBatches: number;
   readonly firstFailure: string | undefined;
+  /** What to do about that failure. */
+  readonly next?: string | undefined;
   readonly client: ClientReport;
   /** The total CPU usage of all brokers. Undefined if their /metrics endpoints are unreachable. */
   readonly brokers: { readonly cpuPercent: number; readonly cpuMicrosPerBatch: number } | undefined;

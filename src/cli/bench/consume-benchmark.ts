@@ -74,6 +74,7 @@ export interface ConsumeReport {
   readonly isInterrupted: boolean;
   /** Why the run ended early. */
   readonly firstFailure: string | undefined;
+  readonly next?: string | undefined;
   readonly client: { readonly cpuPercent: number; readonly isLimit: boolean };
   readonly brokers: { readonly cpuPercent: number } | undefined;
   readonly machine: MachineReport;
@@ -132,7 +133,7 @@ export async function benchConsume(
       longestGapMs: round(longestGapMs),
       hasFailedOver: target.hasFailedOver,
       isInterrupted: options.signal.aborted,
-      firstFailure: describeFailure(failure),
+      ...describeFailure(failure),
       client: { cpuPercent, isLimit: cpuPercent > CLIENT_IS_LIMIT_PERCENT },
       brokers:
         brokersAtStart === undefined || brokersAtEnd === undefined || brokersAtEnd < brokersAtStart

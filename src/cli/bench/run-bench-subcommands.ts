@@ -2,7 +2,6 @@ import type { Acks } from '../../api/broker-api.ts';
 import { NodeClock } from '../../nodejs/node-clock.ts';
 import { resolveBrokerUrls } from '../connect/broker-urls.ts';
 import { CliError } from '../cli-error.ts';
-import { splitStep } from '../error-hint.ts';
 import { ConnectionFactory } from '../connect/connection-factory.ts';
 import { Interrupted, interruption } from '../shutdown-signals.ts';
 import type { LoginFlags } from '../connect/read-credentials.ts';
@@ -225,7 +224,8 @@ function explainFor(topic: string | undefined): (error: unknown) => never {
   return (error) => {
     if (error instanceof Interrupted) throw noResults();
     if (topic !== undefined || !isUnauthorized(error)) throw error;
-    throw new CliError(advisePrefixRule(error.message));
+    const { text, next } = advisePrefixRule(error);
+    throw new CliError(text, next);
   };
 }
 
@@ -234,13 +234,13 @@ function throwIfFailed(
   {
     isInterrupted,
     firstFailure,
-  }: Pick<BenchReport, 'isInterrupted'> & { readonly firstFailure?: string | undefined },
+    next = 'check the cluster with: npx flotilla cluster health',
+  }: Pick<BenchReport, 'isInterrupted' | 'next'> & { readonly firstFailure?: string | undefined },
   summary = 'The benchmark failed',
 ): void {
   if (isInterrupted) throw new Interrupted('interrupted');
   if (firstFailure === undefined) return;
-  const { sentence, next } = splitStep(`${summary}: ${firstFailure}`);
-  throw new CliError(sentence, next ?? 'check the cluster with: npx flotilla cluster health');
+  throw new CliError(`${summary}: ${firstFailure}`, next);
 }
 
 async function print(report: BenchReport, flags: BenchFlags): Promise<void> {

@@ -247,16 +247,17 @@ async function measure(
     longestGapMs: round(result.longestGapMs),
     hasFailedOver: target.hasFailedOver,
     failedBatches: result.failures + (outage === undefined ? 0 : result.unacknowledgedBatches),
-    firstFailure: describeFailure(result.firstFailure ?? outage),
+    ...describeFailure(result.firstFailure ?? outage),
     client: describeClient(cpu, result, sender.batchBuildMicros()),
     brokers: describeBrokers(brokersAtStart, brokersAtEnd, result),
   };
 }
 
-export function describeFailure(failure: unknown): string | undefined {
-  if (failure === undefined) return undefined;
-  if (isBrokerError(failure)) return `${failure.errorName}: ${advisePrefixRule(failure.message)}`;
-  return failure instanceof Error ? failure.message : JSON.stringify(failure);
+export function describeFailure(failure: unknown): Pick<BenchReport, 'firstFailure' | 'next'> {
+  if (failure === undefined) return { firstFailure: undefined };
+  if (!(failure instanceof Error)) return { firstFailure: JSON.stringify(failure) };
+  const { text, next } = advisePrefixRule(failure);
+  return { firstFailure: isBrokerError(failure) ? `${failure.errorName}: ${text}` : text, next };
 }
 
 export function describeClient(

@@ -32,6 +32,7 @@ export interface SustainReport extends Pick<
   | 'hasFailedOver'
   | 'isInterrupted'
   | 'firstFailure'
+  | 'next'
   | 'machine'
 > {
   readonly kind: 'sustain';
@@ -105,7 +106,7 @@ export async function benchSustain(
       longestGapMs: Math.max(0, ...steps.map((step) => step.longestGapMs)),
       hasFailedOver: target.hasFailedOver,
       isInterrupted: signal?.aborted === true,
-      firstFailure: failure instanceof Interrupted ? undefined : describeFailure(failure),
+      ...describeFailure(failure instanceof Interrupted ? undefined : failure),
       client: { isLimit: limiting?.isClientLimit === true },
       machine,
     };

@@ -2,7 +2,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { PartitionLeadership } from '../../api/broker-api.ts';
 import { reachesController } from '../../api/broker-choice.ts';
-import { messageOf } from '../../base/error-message.ts';
 import { brokerUrl, schemeOf } from '../../client/connection/broker-url.ts';
 import { DELETE_ENABLE } from '../../model/protection.ts';
 import { CliError } from '../cli-error.ts';
@@ -18,6 +17,7 @@ import {
 import { findTopic, suggestTopic, UnknownTopic } from '../find-topic.ts';
 import { unlessInterrupted } from '../shutdown-signals.ts';
 import { brokerCpuMicros } from './broker-cpu.ts';
+import { problemOf, type Problem } from '../../model/problem.ts';
 
 export interface TargetOptions {
   readonly urls: readonly string[];
@@ -147,12 +147,10 @@ export class Target<C extends Connection = Connection> {
       if (this.mayExist) await this.ask((broker) => this.deleteTopic(broker));
     } catch (cause) {
       if (isUnknownTopic(cause)) return;
+      const { text, next } = advisePrefixRule(cause);
       const error = new CliError(
-        `The benchmark's topic was not deleted: ${advisePrefixRule(messageOf(cause))}`,
-        // A denial ends with its own advice.
-        isUnauthorized(cause)
-          ? undefined
-          : `delete it with: npx flotilla topic delete ${this.topic}`,
+        `The benchmark's topic was not deleted: ${text}`,
+        isUnauthorized(cause) ? next : `delete it with: npx flotilla topic delete ${this.topic}`,
       );
       if (this.options.onLeftBehind === undefined) throw error;
       this.options.onLeftBehind(error);
@@ -284,11 +282,12 @@ export function isUnauthorized(error: unknown): error is Error {
  * A broker advises a rule for the one topic and operation that it denied. The benchmark's own topic
  * has another name in each run, so this replaces that rule with one that covers every run.
  */
-export function advisePrefixRule(message: string): string {
-  return message.replace(
-    /; to allow it.*(: npx flotilla acl add .+) \S+ topic (?:bench-[\da-z]+-\d+|TOPIC)$/,
-    "; to allow the benchmark's own topics$1 all topic bench- --prefix",
-  );
+export function advisePrefixRule(error: unknown): Problem {
+  const problem = problemOf(error);
+  const user = /^(.+) \S+ topic (?:bench-[\da-z]+-\d+|TOPIC)$/.exec(problem.subject)?.[1];
+  if (problem.kind !== 'no-acl' || user === undefined) return problem;
+  const next = `to allow the benchmark's own topics: npx flotilla acl add ${user} all topic bench- --prefix`;
+  return { ...problem, next };
 }
 
 function isUnknownTopic(error: unknown): boolean {

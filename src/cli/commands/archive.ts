@@ -31,11 +31,7 @@ import {
   type ReadingOptions,
 } from '../output-options.ts';
 import { ArchiveReader } from '../restore/archive-reader.ts';
-import {
-  checkArchive,
-  isBehind,
-  type CheckedPartition,
-} from '../restore/verify-archive-checksums.ts';
+import { checkArchive, type CheckedPartition } from '../restore/verify-archive-checksums.ts';
 import {
   addSourceOptions,
   withStore,
@@ -176,7 +172,7 @@ async function check(
   printNotice(`The newest catalog is from ${new Date(catalogMs).toISOString()}.`);
   const failed = partitions.filter(({ problem }) => problem !== undefined);
   if (failed.length === 0) return;
-  const damaged = failed.filter((one) => !isBehind(one));
+  const damaged = failed.filter((one) => !one.isBehind);
   if (damaged.length === 0) {
     throw new CliError(
       `The archive of ${countOf(failed.length, 'partition')} is behind.`,

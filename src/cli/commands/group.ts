@@ -66,6 +66,7 @@ import {
 import { unavailableNotice } from '../../api/views/unavailable-partitions.ts';
 import { itemError } from '../../api/group/item-error.ts';
 import type { SeekStep } from '../../model/seek-plan.ts';
+import { problemOf } from '../../model/problem.ts';
 
 const LIST_COLUMNS: readonly Column<GroupListing>[] = [
   { head: 'GROUP', cell: (group) => group.groupId },
@@ -368,11 +369,12 @@ function registerDelete(group: Command): void {
 
 function notDeleted(groupId: string, error: ErrorName): CliError {
   if (error === 'GROUP_ID_NOT_FOUND') return new UnknownGroup(groupId);
+  const { text, next } = problemOf(itemError(error, 'delete', groupId));
   return new CliError(
-    `Group "${groupId}" was not deleted: ${itemError(error, 'delete', groupId).message}`,
+    `Group "${groupId}" was not deleted: ${text}`,
     error === 'NON_EMPTY_GROUP'
       ? `stop its consumers first; list them with: npx flotilla group describe ${shellOperand(groupId)}`
-      : undefined,
+      : next,
   );
 }
 

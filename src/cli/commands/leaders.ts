@@ -80,7 +80,7 @@ async function watch(
     const describe = async (broker: BrokerApi): Promise<TopicDescription[]> => {
       const described = await allowingStale(broker, () => (isStale = true)).describeTopics(names);
       const { error } = described.find((one) => one.error?.name === 'LEADER_NOT_AVAILABLE') ?? {};
-      if (error) throw new BrokerError('LEADER_NOT_AVAILABLE', error.message);
+      if (error) throw new BrokerError('LEADER_NOT_AVAILABLE', error);
       return described;
     };
     const topics = await retrying(() => client.poll(describe), {

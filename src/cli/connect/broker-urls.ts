@@ -3,14 +3,13 @@ import { join } from 'node:path';
 import { InvalidArgumentError, type Command } from 'commander';
 import { CliError } from '../cli-error.ts';
 import { ClusterClient } from './cluster-client.ts';
-import { NoBrokerReachable, waitingIn } from './no-broker-reachable.ts';
+import { NoBrokerReachable, failureIn, TLS_REASONS } from './no-broker-reachable.ts';
 import { ConnectionFactory, staleLoginIn } from './connection-factory.ts';
 import { DATA_DIRECTORY_DEFAULT } from '../dev/broker-list-file.ts';
 import { readRunningDev } from '../dev/discovery-file.ts';
 import { findKafkaPort } from '../detect-kafka-listener.ts';
 import { suggestGroup, UnknownGroup } from '../group/unknown-group.ts';
 import { addLoginOptions, type LoginFlags } from './read-credentials.ts';
-import { tlsFaultIn } from './tls.ts';
 import { suggestTopic, UnknownTopic } from '../find-topic.ts';
 
 const DEFAULT_URLS = ['ws://127.0.0.1:8081', 'ws://127.0.0.1:8082', 'ws://127.0.0.1:8083'];
@@ -105,13 +104,14 @@ export async function withCluster<T>(
     if (!(error instanceof NoBrokerReachable)) throw error;
     const refusal = staleLoginIn(error.cause);
     if (refusal !== undefined)
-      throw new CliError(`${refusal}.`, 'check the password. If it is new, try another broker.');
+      throw new CliError(refusal, 'check the password. If it is new, try another broker.');
     if (areOfDev) {
       throw new CliError(error.message, 'restart its brokers with: npx flotilla dev restart 1');
     }
     const kafkaUrl = await findKafkaPort(urls);
     if (kafkaUrl !== undefined) throw isForKafka(kafkaUrl);
-    if (urls === DEFAULT_URLS || (tlsFaultIn(error.cause) ?? waitingIn(error.cause))) throw error;
+    if (urls === DEFAULT_URLS || failureIn(error.cause, ...TLS_REASONS, 'broker-waiting'))
+      throw error;
     throw new CliError(
       error.message,
       'check that the broker is running, and use its HTTP port (8081 with "flotilla dev").',

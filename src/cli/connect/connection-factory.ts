@@ -1,9 +1,10 @@
-import { NEW_PASSWORD } from '../../model/parsed-messages.ts';
 import type { FlotillaConnection } from '../../client/connection/open-connection.ts';
 import type { LoginOptions } from '../../client/types/authentication-options.ts';
 import type { ClusterAt } from './connect-to-cluster.ts';
 import { loginsOf, type LoginFlags } from './read-credentials.ts';
 import { tlsOptions } from './tls.ts';
+import { problemOf } from '../../model/problem.ts';
+import { failureIn } from './no-broker-reachable.ts';
 
 /** Opens all connections of a command, with the same login. */
 export class ConnectionFactory {
@@ -57,8 +58,8 @@ export class ConnectionFactory {
  * as one of the reasons why no broker is reachable.
  */
 export function staleLoginIn(error: unknown): string | undefined {
-  if (!(error instanceof Error)) return undefined;
-  return new RegExp(`(?<=: )[^:]+(?=${NEW_PASSWORD})`).exec(error.message)?.[0];
+  const failure = failureIn(error, 'stale-password');
+  return failure && problemOf(failure).text;
 }
 
 /**

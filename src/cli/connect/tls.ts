@@ -5,10 +5,8 @@
 import { readFileSync } from 'node:fs';
 import { createSecureContext } from 'node:tls';
 import type { TLSOptions } from '../../client/types/tls.ts';
-import { certificateFault, FOREIGN } from '../../model/tls-errors.ts';
 import { NotText, textOf } from '../../base/decode-text.ts';
 import { CliError } from '../cli-error.ts';
-import { shellOf } from '../output/platform-shell-commands.ts';
 
 /**
  * Options for `wss://` URLs. Undefined means that Node's default CAs are trusted and no client
@@ -74,34 +72,4 @@ function read(variable: string): string | undefined {
     const { code } = error as NodeJS.ErrnoException;
     throw new CliError(`${variable} is ${path}, which cannot be read (${code}).`, 'correct it.');
   }
-}
-
-export interface TlsFault {
-  readonly sentence: string;
-  readonly next: string | undefined;
-}
-
-/**
- * Extracts the TLS problem from a connection error. Undefined if the connection failed for another
- * reason.
- */
-export function tlsFaultIn(cause: unknown): TlsFault | undefined {
-  const failures = cause instanceof Error ? cause.message.split(/ (?=Cannot connect to )/) : [];
-  for (const failure of failures) {
-    // Each failure message ends with the underlying error code in parentheses, so extract the code
-    // from there.
-    const code = /\(([\w ]+)\)\.$/.exec(failure)?.[1] ?? '';
-    if (certificateFault({ code }) === undefined && !OTHERS.test(code)) continue;
-    return { sentence: failure, next: nextStepFor(code) };
-  }
-  return undefined;
-}
-
-const OTHERS = /^(?:ERR_SSL_|EPROTO|socket hang up)/;
-
-function nextStepFor(code: string): string | undefined {
-  if (code.endsWith('CERTIFICATE_REQUIRED'))
-    return 'specify a client certificate with FLOTILLA_CERT and FLOTILLA_KEY';
-  if (certificateFault({ code }) !== FOREIGN) return undefined;
-  return `specify its CA certificate: ${shellOf().setPaths({ FLOTILLA_CA: 'certificates/ca.pem' })}`;
 }

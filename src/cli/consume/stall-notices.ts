@@ -18,13 +18,13 @@ import { sleep } from '../../platform/timers.ts';
 import type { Clock } from '../../platform/clock.ts';
 import { isBrokerError } from '../connect/retry-rules.ts';
 import { NoBrokerReachable } from '../connect/no-broker-reachable.ts';
-import { splitStep } from '../error-hint.ts';
 import { NOTICE_AGAIN_MS, NOTICE_MS } from '../stall-timeouts.ts';
 import type { Outage } from './range-reader.ts';
 import type { ReadRange } from './resolve-offset-range.ts';
 import type { BrokerApi, TopicDescription } from '../../api/broker-api.ts';
 import { unavailableIn } from '../find-topic.ts';
 import { showPartitions } from '../../api/views/group-diagnostic-finding.ts';
+import { problemOf } from '../../model/problem.ts';
 
 const OUTAGE_CHECK_MS = 500;
 const OUTAGE_MS_MAX = 120_000;
@@ -64,7 +64,7 @@ export async function watchOutages(
       error instanceof BrokerError && error.errorName === 'THROTTLING_QUOTA_EXCEEDED';
     const advice = isAtLimit ? '' : ' See which brokers are running: npx flotilla cluster health';
     printNotice(
-      `${tp.topic}/${tp.partition} has been unreadable for ${Math.round((nowMs - sinceMs) / 1000)} s: ${splitStep(error.message).sentence}${advice}`,
+      `${tp.topic}/${tp.partition} has been unreadable for ${Math.round((nowMs - sinceMs) / 1000)} s: ${problemOf(error).text}${advice}`,
     );
   }
 }
@@ -90,7 +90,7 @@ export async function awaitOffsets<T>(
       if (nowMs < nextNoticeMs) continue;
       nextNoticeMs = nowMs + NOTICE_AGAIN_MS;
       printNotice(
-        `Waiting for the offsets of ${topic}: ${splitStep(error.message).sentence} See which brokers are running: npx flotilla cluster health`,
+        `Waiting for the offsets of ${topic}: ${problemOf(error).text} See which brokers are running: npx flotilla cluster health`,
       );
     }
   }

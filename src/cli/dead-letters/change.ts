@@ -21,6 +21,7 @@ import { mayWriteAgain, retrying, retryingAtStart } from '../connect/retry-rules
 import { eachOf } from '../group/group-offsets.ts';
 import { oneLine } from '../output/table.ts';
 import { interruption } from '../shutdown-signals.ts';
+import { BrokerError } from '../../model/errors.ts';
 
 export interface ChangeOptions extends BrokerOption {
   readonly trustCopies?: boolean;
@@ -40,7 +41,7 @@ export async function checkRetry(
     // The group's offsets omit the topics that the caller may not describe.
     const [source] = await broker.describeTopics([foreign.source.topic]);
     if (source?.error?.name === 'TOPIC_AUTHORIZATION_FAILED')
-      throw new CliError(source.error.message);
+      throw new BrokerError(source.error.name, source.error);
   }
   if (foreign !== undefined) throw foreignError(queue, foreign);
   const refusal = await checkSubscribed(broker, queue, letters);

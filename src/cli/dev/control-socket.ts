@@ -7,8 +7,8 @@ import { createConnection, createServer, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { messageOf } from '../../base/error-message.ts';
 import { CliError } from '../cli-error.ts';
+import { problemOf } from '../../model/problem.ts';
 
 export interface ControlRequest {
   readonly command: 'restart' | 'kill';
@@ -74,8 +74,7 @@ async function respond(socket: Socket, handle: Handler): Promise<void> {
       return { ok: true, message: await handle(nodeId, command) };
     })
     .catch((error: unknown): ControlReply => {
-      const next = error instanceof CliError ? error.next : undefined;
-      const message = messageOf(error);
+      const { text: message, next = (error as CliError).next } = problemOf(error);
       return { ok: false, message, ...(next === undefined ? {} : { next }) };
     });
   socket.end(`${JSON.stringify(reply)}\n`);

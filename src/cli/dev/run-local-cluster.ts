@@ -33,6 +33,7 @@ import {
   writeRunningDev,
 } from './discovery-file.ts';
 import { readUserSettings } from './broker-settings.ts';
+import type { DiskFault } from '../../platform/disk.ts';
 
 export interface DevOptions extends FormatOption {
   readonly brokers?: number;
@@ -146,8 +147,8 @@ async function lockDirectory(directory: string): Promise<{ release(): Promise<vo
   try {
     return await new NodeDisk().lock(`${directory}/dev.lock`);
   } catch (error) {
-    if ((error as { kind?: unknown }).kind !== 'locked') throw error;
-    const [, pid] = /^process (\d+) seems to hold/.exec((error as Error).message) ?? [];
+    const { kind, doubtfulPid: pid } = error as DiskFault;
+    if (kind !== 'locked') throw error;
     if (pid !== undefined) {
       throw new CliError(
         `Process ${pid} seems to be using the data directory ${directory}.`,

@@ -18,7 +18,6 @@ import {
   requireUnformatted,
 } from '../../storage/meta-properties.ts';
 import { examineBroker, isFor } from '../../transport/verify-broker-certificate.ts';
-import { splitStep } from '../error-hint.ts';
 import { diskSpaceCheck, expiryCheck } from './per-broker-checks.ts';
 import { ok, problem, type Check } from './check-result.ts';
 import { listenersOfSilentClients, SILENT_CLIENTS } from '../../config/warnings.ts';
@@ -29,6 +28,7 @@ import { suspectValues } from '../../nodejs/suspect-values.ts';
 import { readTextFile } from '../../nodejs/read-text-file.ts';
 import { foreignFileIn } from '../../nodejs/data-directory-owner.ts';
 import { firstToExpireIn } from '../../transport/pem-file-watcher.ts';
+import { problemOf } from '../../model/problem.ts';
 
 /** Without `brokers`, the machine runs as many as its data directory has. */
 export async function examineHost(
@@ -112,8 +112,8 @@ async function dataDirectory({ dataDir, nodeId, seeds }: BrokerConfig): Promise<
   } catch (error) {
     const next =
       "specify the right directory with data.dir or --data, and run this as the broker's user.";
-    const { sentence, next: own } = splitStep((error as Error).message);
-    return [problem(where, sentence, own ?? next)];
+    const { text, next: own } = problemOf(error);
+    return [problem(where, text, own ?? next)];
   }
 }
 

@@ -17,6 +17,7 @@ import { planOffsets, type SeekStep } from '../../model/seek-plan.ts';
 import { findTopic } from '../find-topic.ts';
 import { describeGroup, eachOf } from './group-offsets.ts';
 import { itemError } from '../../api/group/item-error.ts';
+import { problemOf } from '../../model/problem.ts';
 
 export interface SeekRequest {
   readonly groupId: string;
@@ -125,9 +126,10 @@ export async function seekShares(
   });
   const refused = partitions.find(({ error }) => error !== undefined);
   if (refused?.error === undefined) return;
+  const { text, next } = problemOf(refused.error);
   throw new CliError(
-    `The offset of ${refused.topic}/${refused.partition} was not moved: ${refused.error.message}`,
-    nextStep(refused.error.name, groupId),
+    `The offset of ${refused.topic}/${refused.partition} was not moved: ${text}`,
+    next ?? nextStep(refused.error.name, groupId),
   );
 }
 
@@ -154,9 +156,10 @@ export async function commitSeek(
   });
   const refused = partitions.find(({ error }) => error !== undefined);
   if (refused?.error === undefined) return;
+  const { text, next } = problemOf(itemError(refused.error, 'read', refused.topic));
   throw new CliError(
-    `The offset of ${refused.topic}/${refused.partition} was not moved: ${itemError(refused.error, 'read', refused.topic).message}`,
-    nextStep(refused.error, groupId),
+    `The offset of ${refused.topic}/${refused.partition} was not moved: ${text}`,
+    next ?? nextStep(refused.error, groupId),
   );
 }
 

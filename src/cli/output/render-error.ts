@@ -6,8 +6,8 @@
 import { CommanderError } from 'commander';
 import type { ErrorName } from '../../model/errors.ts';
 import { CliError } from '../cli-error.ts';
-import { splitStep } from '../error-hint.ts';
 import { oneLine } from './table.ts';
+import { problemOf } from '../../model/problem.ts';
 
 export interface RenderedError {
   /** The error text to print. Empty if help was shown and there is nothing more to print. */
@@ -70,22 +70,15 @@ export function renderError(error: unknown, options: RenderOptions = {}): Render
 }
 
 function withoutStack(error: unknown, helpCommand: string): RenderedError {
-  if (error instanceof CliError) {
-    if (error.next !== undefined) return formatError(error.message, error.next, error.exitCode);
-    const { sentence, next } = splitStep(error.message);
-    return formatError(sentence, next, error.exitCode);
-  }
+  if (error instanceof CliError) return formatError(error.message, error.next, error.exitCode);
   if (error instanceof CommanderError) return renderUsageError(error, helpCommand);
   if (!(error instanceof Error)) return formatError(String(error), DEBUG_HINT);
   const { errorName } = error as Error & { errorName?: ErrorName };
-  if (errorName !== undefined) {
-    const { sentence, next } = splitStep(error.message);
-    return formatError(sentence, next ?? NEXT_STEPS[errorName]);
-  }
+  const { text, next } = problemOf(error);
+  if (errorName !== undefined) return formatError(text, next ?? NEXT_STEPS[errorName]);
   const system = systemSentence(error);
   if (system !== undefined) return formatError(system);
-  const { sentence: own, next } = splitStep(error.message);
-  return formatError(own, next ?? (isExpected(error) ? undefined : DEBUG_HINT));
+  return formatError(text, next ?? (isExpected(error) ? undefined : DEBUG_HINT));
 }
 
 /** Describes a known operating system error. Undefined for all other errors. */

@@ -22,7 +22,6 @@ import { type NewRecord, recordBytesMax } from '../../record/batch-builder.ts';
 import { COMPRESSION_NAMES, type CompressionName } from '../../record/compression.ts';
 import { CliError } from '../cli-error.ts';
 import { type Compress, decompressed } from '../batch-compression.ts';
-import { splitStep } from '../error-hint.ts';
 import { LineGroup } from './unacknowledged-line-tracker.ts';
 import { PartitionChooser } from './partition-chooser.ts';
 import type { ProduceReport } from './produce-report.ts';
@@ -35,6 +34,7 @@ import {
 } from '../../client/producer/record-accumulator.ts';
 import { producerSettings } from '../../client/producer/producer-settings.ts';
 import type { ProducerConfig } from '../../client/types/producer.ts';
+import { problemOf } from '../../model/problem.ts';
 
 export interface LineProducerOptions {
   readonly kafka: KafkaConfig;
@@ -202,13 +202,12 @@ export class LineProducer implements PartitionQueueObserver {
     if (error instanceof KafkaJSProtocolError && !hasUnknownOutcome) {
       return report.refused({ firstLine, lastLine, recordCount, reason: error.message });
     }
-    const { message } = causeOf(error);
     const outcome = hasUnknownOutcome
       ? 'they may or may not have been written'
       : 'they were not written';
-    const { sentence, next } = splitStep(message);
+    const { text, next } = problemOf(causeOf(error));
     const failure = new CliError(
-      `${countOf(recordCount, 'record')} for ${topic}/${partition} (lines ${firstLine} to ${lastLine}) could not be delivered; ${outcome} (${sentence.replace(/\.$/, '')})`,
+      `${countOf(recordCount, 'record')} for ${topic}/${partition} (lines ${firstLine} to ${lastLine}) could not be delivered; ${outcome} (${text.replace(/\.$/, '')})`,
       next ?? SEE_BROKERS,
     );
     failure.cause = error;
@@ -293,8 +292,8 @@ function linesOf({ parts }: ProducerBatch): readonly [first: number, last: numbe
 }
 
 function notConnected(cause: Error): CliError {
-  const { sentence, next = SEE_BROKERS } = splitStep(cause.message);
-  const error = new CliError(sentence, next);
+  const { text, next = SEE_BROKERS } = problemOf(cause);
+  const error = new CliError(text, next);
   error.cause = cause;
   return error;
 }

@@ -1,9 +1,9 @@
 /** Counts the outcomes of the records, and prints the summary line. */
 import type { Acks } from '../../api/broker-api.ts';
-import { messageOf } from '../../base/error-message.ts';
 import { countOf, showBytes, showCount } from '../../base/format-units.ts';
 import { shellOperand } from '../../base/shell-quoting.ts';
 import { SETTINGS } from '../../config/settings.ts';
+import { problemOf } from '../../model/problem.ts';
 
 export interface RejectedBatch {
   readonly firstLine: number;
@@ -79,7 +79,7 @@ export class ProduceReport {
   }
 
   hindered(error: unknown): void {
-    this.lastErrorMessage = messageOf(error);
+    this.lastErrorMessage = problemOf(error).text;
   }
 
   /**

@@ -9,7 +9,6 @@
 import { countOf } from '../../base/format-units.ts';
 import { CliError } from '../cli-error.ts';
 import { NOTICE_AGAIN_MS, NOTICE_MS } from '../stall-timeouts.ts';
-import { splitStep } from '../error-hint.ts';
 import type { ProduceReport } from './produce-report.ts';
 
 export interface StallDetectorOptions {
@@ -77,8 +76,7 @@ export class StallDetector {
 
   private notice(waitedMs: number): void {
     const { report, printNotice } = this.options;
-    const { sentence } = splitStep(report.lastErrorMessage ?? SILENCE);
-    const why = sentence.replace(/\.$/, '');
+    const why = (report.lastErrorMessage ?? SILENCE).replace(/\.$/, '');
     printNotice(
       `${recordsThat(report.unsettledRecords, 'is', 'are')} still not acknowledged after ${Math.round(waitedMs / 1000)} s: ${why}. See which brokers are running: npx flotilla cluster health`,
     );

@@ -47,8 +47,7 @@ export async function withFreeName(
   const { name, archived } = topic;
   const [described] = await job.use((broker) => broker.describeTopics([name]));
   const { topicId, error } = described!;
-  if (error?.name === 'TOPIC_AUTHORIZATION_FAILED')
-    throw new BrokerError(error.name, error.message);
+  if (error?.name === 'TOPIC_AUTHORIZATION_FAILED') throw new BrokerError(error.name, error);
   if (topicId === undefined || topicId === archived.topicId) return plan;
   const holder = await job.use((broker) => inspect(broker, described!, topic));
   const mayAppend =

@@ -23,6 +23,8 @@ export interface CheckedPartition {
   readonly bytes?: number;
   readonly gaps?: Head['gaps'];
   readonly problem?: string;
+  /** Set if the problem is only that uploads are behind. */
+  readonly isBehind?: boolean;
 }
 
 type Findings = Omit<CheckedPartition, 'topic' | 'partition'>;
@@ -31,7 +33,6 @@ const PARTITIONS_AT_ONCE = 4;
 /** These limits match those of the health check: three upload intervals, and at least a minute. */
 const INTERVALS_BEHIND_MAX = 3;
 const LAG_MS_MIN = 60_000;
-const BEHIND = 'uploads are behind';
 
 export async function checkArchive(
   source: ArchiveReader,
@@ -65,13 +66,13 @@ export async function checkArchive(
     const end = (copied.has(id.topicId) && due?.ends.get(id.topicId)?.[id.partition]) || 0;
     if (found.problem !== undefined || found.endOffset! >= end) return found;
     const time = new Date(due!.timeMs).toISOString();
-    return { ...found, problem: `${BEHIND}: the log had reached offset ${end} by ${time}` };
+    return {
+      ...found,
+      isBehind: true,
+      problem: `uploads are behind: the log had reached offset ${end} by ${time}`,
+    };
   });
   return { catalogMs: newest!.timeMs, partitions, forgotten };
-}
-
-export function isBehind({ problem }: CheckedPartition): boolean {
-  return problem?.startsWith(BEHIND) === true;
 }
 
 /** Returns the high watermarks that a healthy archive had reached when the newest catalog was written. */

@@ -30,6 +30,7 @@ import type { LoginOptions } from '../types/authentication-options.ts';
 import type { BrokersFunction, Logger } from '../types/config.ts';
 import type { BrokerList } from './broker-list.ts';
 import { openInCluster } from './open-in-cluster.ts';
+import { reasonOf } from '../../model/problem.ts';
 
 export interface DialOptions {
   readonly platform: ClientPlatform;
@@ -200,9 +201,11 @@ export class Dialer {
         this.owner.reusable = undefined;
         throw toKafkaJSError(rejection);
       }
-      const { message } = error as Error;
+      const { message, failures } = error as BrokerError;
       const isKafkaPort = urls.some((url) => url.endsWith(':9092'));
-      const hint = isKafkaPort && !message.includes('http.port') ? KAFKA_PORT_HINT : '';
+      // The message of a connection that was closed at once has its own hint.
+      const hint =
+        isKafkaPort && !failures?.some((one) => reasonOf(one) === 'hung-up') ? KAFKA_PORT_HINT : '';
       throw new KafkaJSConnectionError(message + hint, { broker: urls.join(','), cause: error });
     } finally {
       timer.cancel();

@@ -1,12 +1,13 @@
 /** Caches topic metadata for `metadataMaxAge`. */
 import type { BrokerApi, PartitionLeadership, TopicDescription } from '../../api/broker-api.ts';
 import { partitionCountOf } from '../../api/partition-count.ts';
-import { ERRORS, type ErrorName } from '../../model/errors.ts';
+import { ERRORS, type ErrorName, BrokerError } from '../../model/errors.ts';
 import type { Uuid } from '../../model/ids.ts';
 import type { Clock } from '../../platform/clock.ts';
 import { KafkaJSProtocolError, KafkaJSTopicMetadataNotLoaded } from '../errors.ts';
 import { protocolError } from '../error-mapping.ts';
 import type { PartitionMetadata } from '../types/producer.ts';
+import type { ErrorDetail } from '../../model/problem.ts';
 
 const LEADER_NOT_AVAILABLE = ERRORS.LEADER_NOT_AVAILABLE.code;
 /**
@@ -181,9 +182,10 @@ export class TopicCache {
   }
 }
 
-export function topicError(error: { name: string; message: string }): KafkaJSProtocolError {
+export function topicError(error: ErrorDetail & { name: string }): KafkaJSProtocolError {
   const isKnown = Object.hasOwn(ERRORS, error.name);
-  return protocolError(isKnown ? (error.name as ErrorName) : 'UNKNOWN_SERVER_ERROR', error.message);
+  const name = isKnown ? (error.name as ErrorName) : 'UNKNOWN_SERVER_ERROR';
+  return protocolError(name, error.message, new BrokerError(name, error));
 }
 
 export function partitionMetadata(partition: PartitionLeadership): PartitionMetadata {

@@ -199,7 +199,7 @@ export async function openAnyConnection(
   const { clock, signal, delaysMs } = options;
   const login = options.login ?? (hasLogin(options) ? await prepareLogin(options) : undefined);
   let untried = [...urls];
-  const failures = new Set<string>();
+  const failures = new Map<string, unknown>();
   const attempts = new Map<AbortController, string>();
   let next: Timer | undefined;
   const waitMs = (): number => delaysMs?.[urls.length - untried.length] ?? NEXT_BROKER_MS;
@@ -217,7 +217,7 @@ export async function openAnyConnection(
     const fail = (url: string, error: unknown): void => {
       if (isLoginRejected(error)) return reject(error);
       const what = messageOf(signal?.reason instanceof BrokerError ? signal.reason : error);
-      failures.add(what.includes(url) ? what : `${url}: ${what}`);
+      failures.set(what.includes(url) ? what : `${url}: ${what}`, error);
       untried = untried.filter((other) => other !== url);
       if (attempts.size === 0 || waitMs() === NEXT_BROKER_MS) tryNext();
     };
@@ -225,8 +225,10 @@ export async function openAnyConnection(
       next?.cancel();
       const url = signal?.aborted ? undefined : untried.shift();
       if (url === undefined) {
-        const message = `No broker is reachable. ${[...failures].join(' ')}`.trim();
-        if (attempts.size === 0) reject(new BrokerError('NETWORK_EXCEPTION', message));
+        const message = `No broker is reachable. ${[...failures.keys()].join(' ')}`.trim();
+        const error = new BrokerError('NETWORK_EXCEPTION', message);
+        error.failures = [...failures.values()];
+        if (attempts.size === 0) reject(error);
         return;
       }
       const attempt = new AbortController();

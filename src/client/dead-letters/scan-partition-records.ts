@@ -28,7 +28,7 @@ export async function partitionCountOf(
   topic: string,
 ): Promise<number> {
   const [found] = await broker.describeTopics([topic]);
-  if (found?.error) throw new BrokerError(found.error.name as ErrorName, found.error.message);
+  if (found?.error) throw new BrokerError(found.error.name as ErrorName, found.error);
   return found?.partitions.length ?? 0;
 }
 

@@ -10,7 +10,8 @@ import { announcedBytes, SUBPROTOCOL } from '../../protocol/client-frame.ts';
 import type { CreateSocket } from '../connection/open-connection.ts';
 import type { TLSOptions } from '../types/tls.ts';
 import { MessageReader } from './message-reader.ts';
-import { certificateFault, isNotTls, type TlsError } from '../../model/tls-errors.ts';
+import { certificateFault, isNotTls, type TlsError, FOREIGN } from '../../model/tls-errors.ts';
+import type { ErrorReason } from '../../model/problem.ts';
 
 export const HANDSHAKE_MS_MAX = 5000;
 /**
@@ -37,8 +38,12 @@ function openWebSocket(
   tls: TLSOptions | undefined,
 ): Promise<Connection> {
   return new Promise((resolve, reject) => {
-    const fail = (what: string): void =>
-      reject(new BrokerError('NETWORK_EXCEPTION', `Cannot connect to ${url}: ${what}.`));
+    const fail = (what: string, reason?: ErrorReason): void => {
+      const message = `Cannot connect to ${url}: ${what}.`;
+      reject(
+        new BrokerError('NETWORK_EXCEPTION', { message, subject: url, ...(reason && { reason }) }),
+      );
+    };
     if (!URL.canParse(url)) return fail('this is not a URL');
     if (signal?.aborted) return fail('given up');
     let stream: Socket;
@@ -71,10 +76,10 @@ function openWebSocket(
     };
     const unlisten = listenForAbort(signal, giveUp);
     socket.once('close', unlisten);
-    socket.once('error', (error) => fail(describeFailure(url, error)));
+    socket.once('error', (error) => fail(...describeFailure(url, error)));
     socket.once('unexpected-response', (_request, response) => {
       void readRejection(response).then((sentence) => {
-        fail(`answered ${response.statusCode}: ${sentence}`);
+        fail(`answered ${response.statusCode}: ${sentence}`, rejectionReason(response, sentence));
         socket.terminate();
       });
     });
@@ -88,6 +93,16 @@ function openWebSocket(
       resolve(Object.assign(connection, { unref: () => below.unref() }));
     });
   });
+}
+
+/** A proxy's 5xx only means that the broker is down. */
+function rejectionReason(
+  { statusCode = 0 }: IncomingMessage,
+  body: string,
+): ErrorReason | undefined {
+  // A broker that has no data yet serves only its probes (gateway/http/waiting-server.ts).
+  if (statusCode === 503 && body.startsWith('{"ready":false')) return 'broker-waiting';
+  return statusCode < 500 ? 'upgrade-refused' : undefined;
 }
 
 function openSocket(to: NetConnectOpts, onread: OnReadOpts): Socket {
@@ -117,28 +132,38 @@ export async function readRejection(response: IncomingMessage): Promise<string> 
  * Describes a connection failure as advice for the user, followed by the underlying system error.
  * Note that if a host has several addresses, Node's error has a code but no message.
  */
-function describeFailure(url: string, error: Error & TlsError): string {
+function describeFailure(url: string, error: Error & TlsError): [string, ErrorReason?] {
   const { code = '', message } = error;
   const words = `${code} ${message}`;
   const isSecure = /^(?:wss|https):/i.test(url);
   if (code === 'ECONNREFUSED') {
-    return `no broker listens there; start it, or correct the address (${code})`;
+    return [`no broker listens there; start it, or correct the address (${code})`];
   }
   if (code === 'ENOTFOUND')
-    return `the host name cannot be resolved; correct the address (${code})`;
+    return [`the host name cannot be resolved; correct the address (${code})`];
   const certificate = certificateFault(error);
-  if (certificate !== undefined) return `the certificate of the broker ${certificate} (${code})`;
+  if (certificate !== undefined)
+    return [
+      `the certificate of the broker ${certificate} (${code})`,
+      certificate === FOREIGN ? 'untrusted-ca' : 'tls',
+    ];
   if (isNotTls(words)) {
-    return `the broker does not use TLS on this port; use ws:// instead of wss://, or correct the port (${code})`;
+    return [
+      `the broker does not use TLS on this port; use ws:// instead of wss://, or correct the port (${code})`,
+      'tls',
+    ];
   }
   if (/certificate[ _]required/i.test(words)) {
-    return `the broker requires a client certificate; set ssl.cert and ssl.key (${code})`;
+    return [
+      `the broker requires a client certificate; set ssl.cert and ssl.key (${code})`,
+      'certificate-required',
+    ];
   }
   if (message === 'socket hang up') {
     const hint = isSecure
       ? 'check that the port is not one for Kafka clients; if it does not accept the certificate of this client, its log says why'
       : 'check that the port is http.port of the broker, and use wss:// if it requires TLS';
-    return `the connection was closed without a response; ${hint} (${message})`;
+    return [`the connection was closed without a response; ${hint} (${message})`, 'hung-up'];
   }
-  return message || code || 'the connection failed';
+  return [message || code || 'the connection failed'];
 }

@@ -2,7 +2,6 @@
  * Classifies produce errors. For example, it determines whether an error is transient, and whether
  * the batch might have been written despite the error.
  */
-import { TOKEN_KEYS } from '../../model/parsed-messages.ts';
 import type { Acks } from '../../api/broker-api.ts';
 import { BrokerError, errorNameOf, ERRORS } from '../../model/errors.ts';
 import { isThrottled, quotaExceeded } from '../../model/quota-error.ts';
@@ -14,6 +13,7 @@ import {
   KafkaJSProtocolError,
   KafkaJSSASLAuthenticationError,
 } from '../errors.ts';
+import { reasonOf } from '../../model/problem.ts';
 
 const SEQUENCE_ERRORS: readonly string[] = [
   'OUT_OF_ORDER_SEQUENCE_NUMBER',
@@ -52,7 +52,7 @@ export function isPreviousBatchLost(error: Error, acks: Acks): boolean {
 /** True if a single record can make the broker reject a batch like this, apart from its size. */
 export function isInvalidRecord(error: Error): boolean {
   const type = typeOf(error);
-  if (type === 'TOPIC_AUTHORIZATION_FAILED') return error.message.includes(TOKEN_KEYS);
+  if (reasonOf(error) === 'key-not-granted') return true;
   return type === 'INVALID_RECORD' || type === 'INVALID_TIMESTAMP';
 }
 

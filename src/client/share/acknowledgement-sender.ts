@@ -244,7 +244,7 @@ export class AcknowledgementSender {
     // switch brokers needlessly.
     const startedMs = platform.clock.monotonic();
     if (problem === undefined || !ERRORS[problem.name].retriable) cluster.pushed(about);
-    else cluster.refused(new BrokerError(problem.name, problem.message), { startedMs, about });
+    else cluster.refused(new BrokerError(problem.name, problem), { startedMs, about });
   }
 
   private answered(entries: Entry[], rejection: Rejection | undefined, failures: number): void {

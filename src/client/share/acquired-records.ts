@@ -130,7 +130,7 @@ export class AcquiredRecords {
     return {
       deliveries,
       timeoutMs: Math.min(this.context.handlerTimeout, allowedMs),
-      refusal: problem && new BrokerError(problem.name, problem.message),
+      refusal: problem && new BrokerError(problem.name, problem),
     };
   }
 

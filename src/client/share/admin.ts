@@ -109,7 +109,7 @@ export async function deleteShareGroupOffsets(
 
 function throwFirst(outcomes: readonly { readonly error?: Problem | undefined }[]): void {
   const problem = outcomes.find(({ error }) => error !== undefined)?.error;
-  if (problem) throw new BrokerError(problem.name, problem.message);
+  if (problem) throw new BrokerError(problem.name, problem);
 }
 
 function offsetsOf(progress: PartitionProgress): SharePartitionOffsets {

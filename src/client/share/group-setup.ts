@@ -4,13 +4,12 @@
  */
 import { deadLetterTopicConfigs } from '../../model/dead-letter-topic.ts';
 import type { GroupConfigEntry } from '../../model/group-configs.ts';
-import { NO_SUCH_TOPIC } from '../../model/parsed-messages.ts';
 import { largestBatchOf } from '../admin/largest-batch.ts';
 import { changeGroupConfigs, groupEntries } from '../admin/group-configs.ts';
 import { createTopics } from '../admin/topics.ts';
-import { typeOf } from '../consumer/kafka-error-name.ts';
 import { KafkaJSNonRetriableError, KafkaJSNumberOfRetriesExceeded } from '../errors.ts';
 import type { MemberContext } from './context.ts';
+import { reasonOf } from '../../model/problem.ts';
 
 const TOPIC_NAME = 'errors.deadletterqueue.topic.name';
 const ATTEMPTS = 'share.delivery.count.limit';
@@ -98,7 +97,7 @@ async function lacksTopic(change: Promise<void>): Promise<boolean> {
     await change;
     return false;
   } catch (error) {
-    if (typeOf(error) === 'INVALID_CONFIG' && String(error).includes(NO_SUCH_TOPIC)) return true;
+    if (reasonOf(error) === 'no-dead-letter-topic') return true;
     throw error;
   }
 }

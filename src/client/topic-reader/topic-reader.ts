@@ -5,7 +5,6 @@
  */
 import { deletedMessage } from '../../api/read-range.ts';
 import { listenForAbort } from '../../base/abort-signal-listeners.ts';
-import { OTHER_USER } from '../../model/parsed-messages.ts';
 import type { Uuid } from '../../model/ids.ts';
 import { isGranted } from '../../model/token-permission-restrictions.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
@@ -42,6 +41,7 @@ import {
   type VisibleKeys,
   visibleKeys,
 } from './visible-keys.ts';
+import { reasonOf } from '../../model/problem.ts';
 
 interface ReaderOptions {
   /** Called once the start of every partition is fixed. */
@@ -328,7 +328,7 @@ export class TopicReader {
         pausedOn = undefined;
         // Without a response, it is unknown which token the connection has.
         const isInDoubt = wasPaused && error && !isLoginRejected(error);
-        if (isInDoubt || error?.message.includes(OTHER_USER)) void link.close();
+        if (isInDoubt || reasonOf(error) === 'other-user') void link.close();
         else if (this.accept(link.login?.token) && (wasPaused || this.isUserInDoubt()))
           this.attach(link);
       },

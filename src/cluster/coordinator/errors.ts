@@ -14,7 +14,7 @@ const COORDINATOR_ERRORS: Partial<Record<ErrorName, ErrorName>> = {
 export function asCoordinatorError(error: unknown): unknown {
   if (!(error instanceof BrokerError)) return error;
   const name = COORDINATOR_ERRORS[error.errorName];
-  return name === undefined ? error : new BrokerError(name, error.message);
+  return name === undefined ? error : new BrokerError(name, error);
 }
 
 export function commitTimedOut(): BrokerError {

@@ -14,6 +14,7 @@ import { unknownTopic, withoutStack } from '../topic-errors.ts';
 import type { LeaderLookup } from './leader-lookup.ts';
 import { METADATA_PARTITION, type MetadataPartition } from '../metadata/metadata-partition.ts';
 import type { MetadataGate } from '../metadata/metadata-gate.ts';
+import { withNext } from '../../model/problem.ts';
 
 export interface PartitionPlacement {
   readonly id: PartitionId;
@@ -91,7 +92,10 @@ export class PartitionPlacements {
       );
     return new BrokerError(
       'LEADER_NOT_AVAILABLE',
-      `This broker receives no updates of the cluster metadata, so it does not know whether topic "${name}" exists; try another broker, or check the cluster with: npx flotilla cluster health`,
+      withNext(
+        `This broker receives no updates of the cluster metadata, so it does not know whether topic "${name}" exists`,
+        'try another broker, or check the cluster with: npx flotilla cluster health',
+      ),
     );
   }
 }

@@ -16,6 +16,7 @@ import { partitionKey } from '../../model/topic-partition.ts';
 import type { ClusterContext } from '../context.ts';
 import type { Handovers } from './handovers.ts';
 import type { PartitionPlacements } from './partition-placements.ts';
+import { detailOf } from '../../model/problem.ts';
 
 interface Modules extends Pick<ClusterContext, 'config' | 'gate' | 'host' | 'lookup' | 'metadata'> {
   readonly handovers: Handovers;
@@ -163,6 +164,6 @@ export class TopicDescriptions {
   }
 }
 
-function failed(name: string, { errorName, message }: BrokerError): TopicDescription {
-  return { name, error: { name: errorName, message }, partitions: [] };
+function failed(name: string, error: BrokerError): TopicDescription {
+  return { name, error: { name: error.errorName, ...detailOf(error) }, partitions: [] };
 }

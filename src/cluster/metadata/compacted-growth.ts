@@ -13,6 +13,7 @@ import type { Topic } from '../../metadata/entities.ts';
 import type { MetadataImage } from '../../metadata/metadata-image.ts';
 import { topicConfigOf } from '../../metadata/topic-configs.ts';
 import { BrokerError } from '../../model/errors.ts';
+import { withNext } from '../../model/problem.ts';
 
 export interface GrowthModules {
   readonly config: BrokerConfig;
@@ -38,7 +39,10 @@ export async function rejectGrowthOfCompacted(
   if (!isUsed) return;
   throw new BrokerError(
     'POLICY_VIOLATION',
-    `The topic ${name} is compacted and has records, so more partitions would let deleted keys come back. Copy it as in docs/common-tasks.md, to a topic that you create with: npx flotilla topic create NEW --like=${shellWord(name)} --partitions ${partitionCount}`,
+    withNext(
+      `The topic ${name} is compacted and has records, so more partitions would let deleted keys come back.`,
+      `Copy it as in docs/common-tasks.md, to a topic that you create with: npx flotilla topic create NEW --like=${shellWord(name)} --partitions ${partitionCount}`,
+    ),
   );
 }
 

@@ -16,6 +16,7 @@ import type { Logger } from '../../platform/logger.ts';
 import { RemoteBroker } from '../remote-broker.ts';
 import { MetadataCatchUp, type MetadataCatchUpModules } from './metadata-catch-up.ts';
 import { METADATA_PARTITION } from './metadata-partition.ts';
+import { withNext } from '../../model/problem.ts';
 
 export type MetadataStatus =
   | 'current'
@@ -106,7 +107,7 @@ export class MetadataGate {
   error(advice = ADVICE): BrokerError | undefined {
     const { reason } = this;
     if (reason === undefined) return undefined;
-    return new BrokerError('LEADER_NOT_AVAILABLE', `${reason}; ${advice}`);
+    return new BrokerError('LEADER_NOT_AVAILABLE', withNext(reason, advice));
   }
 
   /** A peer that has reconnected counts only once it has said how new its metadata is. */

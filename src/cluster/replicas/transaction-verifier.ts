@@ -134,5 +134,5 @@ function isSameProducer(a: Verification, b: Verification): boolean {
 /** Producers expect INVALID_PRODUCER_EPOCH, not PRODUCER_FENCED, in a produce response. */
 function asProduceError(error: unknown): unknown {
   const isFenced = error instanceof BrokerError && error.errorName === 'PRODUCER_FENCED';
-  return isFenced ? new BrokerError('INVALID_PRODUCER_EPOCH', error.message) : error;
+  return isFenced ? new BrokerError('INVALID_PRODUCER_EPOCH', error) : error;
 }

@@ -1,6 +1,6 @@
 /** The checks that a leader runs before it appends, or serves a topic that may be in a restore. */
 import { isRestoring } from '../../metadata/archive-entries.ts';
-import { rejectWhileClosed, TopicClosed } from '../../metadata/deleted-topics.ts';
+import { rejectWhileClosed } from '../../metadata/deleted-topics.ts';
 import type { MetadataImage } from '../../metadata/metadata-image.ts';
 import type { Uuid } from '../../model/ids.ts';
 import { BrokerError } from '../../model/errors.ts';
@@ -26,10 +26,10 @@ export function requireWritable(replica: Replica, image: MetadataImage, replicas
 export function rejectWhileRestoring(image: MetadataImage, topicId: Uuid): void {
   const topic = image.topicById(topicId);
   if (topic === undefined || !isRestoring(image, topic)) return;
-  throw new TopicClosed(
-    'THROTTLING_QUOTA_EXCEEDED',
-    `The topic ${topic.name} accepts no records until its restore is complete; if the restore was interrupted, run it again.`,
-  );
+  throw new BrokerError('THROTTLING_QUOTA_EXCEEDED', {
+    reason: 'topic-closed',
+    message: `The topic ${topic.name} accepts no records until its restore is complete; if the restore was interrupted, run it again.`,
+  });
 }
 
 /**

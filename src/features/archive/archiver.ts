@@ -50,6 +50,7 @@ import type { MetadataImage } from '../../metadata/metadata-image.ts';
 import { showImportStall } from '../../api/views/archive-wait.ts';
 import { ImportWait } from './import-wait.ts';
 import { showPartitions } from '../../api/views/group-diagnostic-finding.ts';
+import { withNext } from '../../model/problem.ts';
 
 interface Partition {
   readonly head: ManifestCache;
@@ -178,7 +179,10 @@ export class Archiver implements ArchiveHost {
     if (this.uploaderOf(replica)?.isBacklogged !== true) return;
     throw new BrokerError(
       'THROTTLING_QUOTA_EXCEEDED',
-      `The restore of ${replica.options.name} is waiting for this cluster to archive it; see: npx flotilla archive status`,
+      withNext(
+        `The restore of ${replica.options.name} is waiting for this cluster to archive it`,
+        'see: npx flotilla archive status',
+      ),
     );
   }
 

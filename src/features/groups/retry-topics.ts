@@ -104,7 +104,7 @@ export class RetryTopics {
       // The records may be gone already, or the topic may not allow their deletion.
       if (error instanceof MalformedBytes || error instanceof CodecMissing) return;
       if (!(error instanceof BrokerError)) throw error;
-      if (error.retriable) throw new BrokerError('COORDINATOR_NOT_AVAILABLE', error.message);
+      if (error.retriable) throw new BrokerError('COORDINATOR_NOT_AVAILABLE', error);
     }
   }
 

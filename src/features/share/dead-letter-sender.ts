@@ -9,6 +9,7 @@ import { BrokerError } from '../../model/errors.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import { createDeadLetterTopic, deadLetterTopicConfigs } from '../../model/dead-letter-topic.ts';
 import type { BrokerApi } from '../../api/broker-api.ts';
+import type { ErrorDetail } from '../../model/problem.ts';
 
 export interface DeadLetterSenderModules {
   readonly config: BrokerConfig;
@@ -35,13 +36,16 @@ export async function sendDeadLetters(
   if (topic === undefined) {
     throw new BrokerError(
       'UNKNOWN_TOPIC_OR_PARTITION',
-      `There is no topic ${name}; create it: ${createDeadLetterTopic(name)}`,
+      refusal(`There is no topic ${name}; create it`, createDeadLetterTopic(name)),
     );
   }
   if (!topicConfigOf(topic.configs, config).errorsDeadletterqueueGroupEnable) {
     throw new BrokerError(
       'POLICY_VIOLATION',
-      `The topic ${name} does not accept dead letters; enable them with: npx flotilla topic config ${name} --set ${ENABLE}=true`,
+      refusal(
+        `The topic ${name} does not accept dead letters; enable them with`,
+        `npx flotilla topic config ${name} --set ${ENABLE}=true`,
+      ),
     );
   }
   if (name === from.topic) {
@@ -52,4 +56,8 @@ export async function sendDeadLetters(
   }
   const partition = from.partition % topic.partitions.length;
   await broker().produce({ topic: name, partition, acks: -1, records, timeoutMs: PRODUCE_MS_MAX });
+}
+
+function refusal(text: string, command: string): ErrorDetail {
+  return { reason: 'dead-letters-refused', message: `${text}: ${command}`, next: command };
 }

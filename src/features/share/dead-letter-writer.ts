@@ -16,8 +16,13 @@ import { CodecMissing, compressAgainInBackground, GZIP } from '../../record/comp
 import type { RecordView } from '../../record/iterate-records.ts';
 import type { DeadLetterCopies } from './dead-letter-copies.ts';
 import type { DeliveryTracker, Unfinished } from './state/delivery-tracker.ts';
-import { DEAD_LETTER_HEADERS, SOURCE_TIMESTAMP_HEADER } from '../../api/share/requests.ts';
+import {
+  DEAD_LETTER_HEADERS,
+  SOURCE_TIMESTAMP_HEADER,
+  type Obstacle,
+} from '../../api/share/requests.ts';
 import { reasonFor } from '../groups/state/share/persisted-delivery-state.ts';
+import { reasonOf, problemOf } from '../../model/problem.ts';
 
 export interface LetterSource extends TopicPartition {
   readonly groupId: string;
@@ -48,7 +53,7 @@ const encoder = new TextEncoder();
 
 export class DeadLetterWriter {
   /** Why the last dead letter could not be written, as a sentence. */
-  obstacle: string | undefined;
+  obstacle: Obstacle | undefined;
   private readonly source: LetterSource;
   private isRunning = false;
 
@@ -132,7 +137,9 @@ export class DeadLetterWriter {
     const why = error instanceof BrokerError ? error.message : String(error);
     const obstacle = `Dead letters of ${showTopicPartition(this.source)} cannot be written: ${why}`;
     if (this.obstacle === undefined) this.source.failed(obstacle);
-    this.obstacle = obstacle;
+    const obstacleNext =
+      reasonOf(error) === 'dead-letters-refused' ? problemOf(error).next : undefined;
+    this.obstacle = { obstacle, obstacleKind: 'dead-letters', obstacleNext };
   }
 }
 

@@ -15,6 +15,7 @@ import type {
   SharedPartition,
 } from '../../api/share/requests.ts';
 import type { SuspectLoad } from './state/suspect-limit.ts';
+import { detailOf } from '../../model/problem.ts';
 
 /**
  * Identifies a worker, which is a share group member on one client connection. `broker` is the
@@ -89,7 +90,7 @@ export interface ShareLeader {
 }
 
 export function problemOf(error: unknown): Problem {
-  if (error instanceof BrokerError) return { name: error.errorName, message: error.message };
+  if (error instanceof BrokerError) return { name: error.errorName, ...detailOf(error) };
   throw error;
 }
 

@@ -34,7 +34,7 @@ export function measured(
   };
   if (stored.records === undefined || open?.delivery === undefined) return progress;
   const idleMs = Math.floor(nowMs - open.usedAtMs);
-  return { ...progress, records: recordsOf(open.delivery, nowMs), obstacle: open.obstacle, idleMs };
+  return { ...progress, records: recordsOf(open.delivery, nowMs), ...open.obstacle, idleMs };
 }
 
 /** Keeps different due times apart, unless the extra ranges would leave other records unlisted. */

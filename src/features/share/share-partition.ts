@@ -31,7 +31,7 @@ import {
 import { mayRedeliver, type FetchBudget } from './state/fetch-budget.ts';
 import type { SuspectLoad } from './state/suspect-limit.ts';
 import type { ClusterTime } from '../../cluster/time/cluster-time.ts';
-import type { Acknowledgement, FetchRequest } from '../../api/share/requests.ts';
+import type { Acknowledgement, FetchRequest, Obstacle } from '../../api/share/requests.ts';
 import {
   encodeDelivery,
   encodePages,
@@ -187,16 +187,20 @@ export class SharePartition implements Writer {
     return delivery.nextOffset >= replica.highWatermark && this.isCurrent && replica.isServing;
   }
 
-  /** Why delivery is blocked, as a sentence. */
-  get obstacle(): string | undefined {
-    const { delivery } = this;
+  /** Why delivery is blocked. */
+  get obstacle(): Obstacle {
+    const { delivery, writeFault, letters } = this;
+    if (writeFault !== undefined) return { obstacle: writeFault, obstacleKind: 'coordinator' };
+    if (letters?.obstacle !== undefined) return letters.obstacle;
+    if (delivery?.hasRoom !== false) return { obstacle: undefined };
     const limit = this.isCoordinatorFull
       ? 'while the coordinator is full; delay fewer records, delete unused groups, or raise peer.frame.max.bytes'
       : `(share.partition.max.record.locks); new ones wait for them`;
-    const full = `${delivery?.unfinished.size} records are unfinished, the maximum ${limit}.`;
-    return (
-      this.writeFault ?? this.letters?.obstacle ?? (delivery?.hasRoom === false ? full : undefined)
-    );
+    const full = `${delivery.unfinished.size} records are unfinished, the maximum ${limit}.`;
+    return {
+      obstacle: full,
+      obstacleKind: this.isCoordinatorFull ? 'coordinator' : 'record-locks',
+    };
   }
 
   /**

@@ -38,6 +38,7 @@ import { TRANSACTIONS_TOPIC } from '../../model/topic-partition.ts';
 import { CommitPause, PAUSE_MS_MAX } from './commit-pause.ts';
 import { MarkerDelivery, type MarkerDeliveryModules } from './marker-delivery.ts';
 import { TransactionLog } from './transaction-log.ts';
+import { withNext } from '../../model/problem.ts';
 
 export interface ActiveTransactionCoordinatorOptions {
   /**
@@ -545,7 +546,7 @@ export class ActiveTransactionCoordinator {
       return producerId === 0 ? await this.freshProducerId() : producerId;
     } catch (error) {
       if (!(error instanceof BrokerError) || !error.retriable) throw error;
-      throw new BrokerError('COORDINATOR_NOT_AVAILABLE', error.message);
+      throw new BrokerError('COORDINATOR_NOT_AVAILABLE', error);
     }
   }
 }
@@ -553,6 +554,9 @@ export class ActiveTransactionCoordinator {
 function concurrentTransactions(): BrokerError {
   return new BrokerError(
     'CONCURRENT_TRANSACTIONS',
-    'A partition of the previous transaction has not written its marker yet; try again, or find it with: npx flotilla txn list',
+    withNext(
+      'A partition of the previous transaction has not written its marker yet',
+      'try again, or find it with: npx flotilla txn list',
+    ),
   );
 }

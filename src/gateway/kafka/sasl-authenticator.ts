@@ -210,7 +210,7 @@ export class SaslAuthenticator {
     if (this.known !== undefined && this.known.name !== name) {
       throw new BrokerError(
         'SASL_AUTHENTICATION_FAILED',
-        `A connection cannot change its user; open a new connection to log in as another user.`,
+        'A connection cannot change its user; open a new connection to log in as another user.',
       );
     }
     this.attempt = undefined;

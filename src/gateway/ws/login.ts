@@ -158,10 +158,11 @@ export class Login {
 
   private completeLogin(principal: Principal): void {
     if (this.known !== undefined && this.known.name !== principal.name) {
-      throw new BrokerError(
-        'SASL_AUTHENTICATION_FAILED',
-        `A connection cannot change its user; open a new connection to log in as another user.`,
-      );
+      throw new BrokerError('SASL_AUTHENTICATION_FAILED', {
+        reason: 'other-user',
+        message:
+          'A connection cannot change its user; open a new connection to log in as another user.',
+      });
     }
     this.remember(principal);
     this.modules.setPrincipal(principal);

@@ -60,10 +60,12 @@ export interface Hello extends PeerIdentity {
  * - `outdated`: A itself is running on an old copy of its data directory.
  * - `runs-already`: another process is already running with B's identity.
  * - `removed`: B was removed from the cluster.
+ * - `wiped`: A knows B with another data directory.
+ * - `unformatted`: A has no data yet.
  *
  * A rejection without a cause means that A does not accept B as a member of the cluster.
  */
-export type RefusalCause = 'outdated' | 'runs-already' | 'removed';
+export type RefusalCause = 'outdated' | 'runs-already' | 'removed' | 'wiped' | 'unformatted';
 
 export type Opening =
   | { readonly kind: 'hello'; readonly hello: Hello }
@@ -120,7 +122,13 @@ const TAG_AFTER_013 = 12;
 const DATE_MS_MAX = 8.64e15;
 const ID_BYTES = 16;
 const MARK_BYTES = ID_BYTES + 8;
-const CAUSES: readonly RefusalCause[] = ['outdated', 'runs-already', 'removed'];
+const CAUSES: readonly RefusalCause[] = [
+  'outdated',
+  'runs-already',
+  'removed',
+  'wiped',
+  'unformatted',
+];
 
 export function encodeHello(opening: Opening): Uint8Array {
   const writer = new ByteWriter(128).uint32(MAGIC).uint16(VERSION);
@@ -187,8 +195,10 @@ export function decodeHello(frame: Uint8Array): Opening {
     throw new MalformedBytes(`peer protocol version ${version} is not supported, only ${VERSION}`);
   }
   const kind = reader.uint8();
-  if (kind === KIND_REFUSAL)
-    return { kind: 'refusal', reason: reader.string(), ...readCause(reader) };
+  if (kind === KIND_REFUSAL) {
+    const reason = reader.string();
+    return { kind: 'refusal', reason, ...readCause(reader, reason) };
+  }
   if (kind === KIND_WELCOME) return { kind: 'welcome' };
   if (![KIND_HELLO, KIND_TUNNEL_HELLO, KIND_LOGIN_TUNNEL_HELLO, KIND_BULK_HELLO].includes(kind)) {
     throw new MalformedBytes(`unknown handshake message kind ${kind}`);
@@ -247,14 +257,17 @@ function readLogin(reader: ByteReader): NonNullable<PassedClient['login']> {
   return { isEncrypted: reader.uint8() === 1, listener: reader.string() };
 }
 
-function readCause(reader: ByteReader): {
+function readCause(
+  reader: ByteReader,
+  reason: string,
+): {
   cause?: RefusalCause;
   isComplete?: true;
   successor?: string;
   sender?: NodeId;
 } {
   const fields = readTagged(reader);
-  const cause = CAUSES[fields.get(TAG_CAUSE)?.uint8() ?? CAUSES.length];
+  const cause = CAUSES[fields.get(TAG_CAUSE)?.uint8() ?? CAUSES.length] ?? refusalCauseIn(reason);
   const successor = fields.get(TAG_SUCCESSOR)?.string();
   const sender = fields.get(TAG_SENDER)?.uint32();
   return {
@@ -290,4 +303,10 @@ function readMark(reader: ByteReader): StartMark {
 
 function readUuid(reader: ByteReader): Uuid {
   return uuid(uuidToText(reader.bytes(ID_BYTES)));
+}
+
+/** A broker of 0.13.0 sends these two causes only as words. */
+function refusalCauseIn(reason: string): RefusalCause | undefined {
+  if (reason.includes('wiped or replaced')) return 'wiped';
+  return reason.endsWith('is not formatted yet') ? 'unformatted' : undefined;
 }

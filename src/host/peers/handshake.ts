@@ -134,6 +134,9 @@ export class HandshakeRejected extends Error {
   }
 }
 
+/** The peer closed the connection, and gave no reason. */
+export class HandshakeHungUp extends HandshakeRejected {}
+
 /**
  * Runs the handshake on the dialing side. Resolves when the connection has been handed to the
  * `PeerLink` for `peer`.
@@ -200,7 +203,7 @@ function runHandshake(
       end('the handshake timed out'),
     );
 
-    function end(reason: string, refusal?: HandshakeRejected): void {
+    function end(reason: string, refusal?: HandshakeRejected, Failure = HandshakeRejected): void {
       if (state === 'open' || state === 'ended') return;
       // The dialer of a bulk connection reports a failure itself, and carries on without it.
       const isOptional = other?.isIdentityCheck === true || other?.bulkFor !== undefined;
@@ -210,7 +213,7 @@ function runHandshake(
       connection.close(reason);
       acceptedTarget?.disconnected(connection, reason);
       if (isAnswered && refusal === undefined) resolve();
-      else reject(refusal ?? new HandshakeRejected(reason));
+      else reject(refusal ?? new Failure(reason));
     }
 
     function failed(error: unknown): void {
@@ -324,7 +327,7 @@ function runHandshake(
         state = 'checking';
         step(frame).catch(failed);
       },
-      closed: (reason) => end(`closed during the handshake: ${reason}`),
+      closed: (reason) => end(`closed during the handshake: ${reason}`, undefined, HandshakeHungUp),
     });
     if (called !== undefined) introduce(called.peer).catch(failed);
   });
@@ -413,7 +416,7 @@ async function refusalFor(
     if (!hasOtherDisk(modules, hello)) return { reason: fault };
     const other = await modules.checkDuplicateBroker(hello);
     if (other === undefined) modules.lostDisk(hello.nodeId, fault);
-    return other ?? { reason: fault };
+    return other ?? { reason: fault, cause: 'wiped' };
   }
   const { seen, nodeId } = hello;
   if (seen !== undefined && isOutdated(modules, seen)) return modules.outdated(nodeId);

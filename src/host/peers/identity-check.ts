@@ -18,6 +18,7 @@ import { isOutdated, type Refusal } from './handshake.ts';
 import { decodeHello, encodeHello, type Hello, type Opening } from './handshake-frame-codec.ts';
 import { RemovedPeers } from './removed-peers.ts';
 import { outdatedReason, StartHistory } from '../files/start-history.ts';
+import { withNext } from '../../model/problem.ts';
 
 export interface IdentityCheck {
   readonly directory: string;
@@ -102,7 +103,10 @@ export function exclusion({ reason, cause }: Refusal, directory: string): Storag
   const sentence = `${reason.charAt(0).toUpperCase()}${reason.slice(1)}`;
   if (cause !== 'outdated') return new StorageRefused(`${sentence}.`);
   return new StorageRefused(
-    `${sentence}. If the cluster was recovered from a copy, this directory may hold the last copy of acknowledged records; save each topic with "npx flotilla log export --data ${directory} --topic TOPIC". If the directories of all brokers come from one backup, confirm that for each of them with: npx flotilla broker from-backup --data ${directory}`,
+    withNext(
+      `${sentence}. If the cluster was recovered from a copy, this directory may hold the last copy of acknowledged records`,
+      `save each topic with "npx flotilla log export --data ${directory} --topic TOPIC". If the directories of all brokers come from one backup, confirm that for each of them with: npx flotilla broker from-backup --data ${directory}`,
+    ),
   );
 }
 

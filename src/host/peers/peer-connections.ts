@@ -28,7 +28,12 @@ import { UnknownPeers, type MetadataView } from './unknown-peers.ts';
 import { type Hello } from './handshake-frame-codec.ts';
 import type { PeerIdentities } from './peer-identities.ts';
 import type { PartitionItem, PeerItem, PeerRequest } from '../wire/peer-item.ts';
-import { PeerLink, type PeerLinkModules, type PeerLinkOptions } from './peer-link.ts';
+import {
+  PeerLink,
+  type PeerLinkModules,
+  type PeerLinkOptions,
+  type DialFailure,
+} from './peer-link.ts';
 import type { Piece } from '../wire/snapshot-chunks.ts';
 import { ForwardedRequests } from './forwarded-requests.ts';
 import { askAt } from './identity-check.ts';
@@ -208,10 +213,11 @@ export class PeerConnections {
   }
 
   /** Why this broker cannot reach any peer. Undefined if it can reach one, or has no peers. */
-  get isolation(): string | undefined {
+  get isolation(): DialFailure | undefined {
     if (this.connected().size > 0) return undefined;
     for (const [peer, { blockedReason }] of this.links) {
-      if (blockedReason !== undefined) return `broker ${peer}: ${blockedReason}`;
+      if (blockedReason !== undefined)
+        return { ...blockedReason, reason: `broker ${peer}: ${blockedReason.reason}` };
     }
     return undefined;
   }
@@ -522,9 +528,9 @@ export class PeerConnections {
     // A handshake may have begun before this broker fenced the peer. If the peer has fenced this
     // broker too, `resolveConflict` decides which one stops; otherwise both could.
     if (from !== undefined && this.removed.has(from)) return;
-    if (cause === undefined) this.theirReason = reason;
-    else if (cause !== 'outdated')
+    if (cause === 'removed' || cause === 'runs-already')
       this.removal.exclude({ reason, cause, ...(successor && { successor }) });
+    else if (cause !== 'outdated') this.theirReason = reason;
     // The peer has reported that its own data directory is outdated, so mark the peer as absent. If
     // the peer is connected, the report is stale and is ignored: that broker has since restarted
     // and passed the handshake's check for an outdated directory.

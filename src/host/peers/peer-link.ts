@@ -31,7 +31,7 @@ import { Pieces, type Piece } from '../wire/snapshot-chunks.ts';
 import { WINDOW_BYTES } from './flow-router.ts';
 import { FRAMES_AHEAD, JOINED_BYTES_MAX } from './frame-writer.ts';
 import type { Hello } from './handshake-frame-codec.ts';
-import type { HandshakeTarget, Nonces } from './handshake.ts';
+import { type HandshakeTarget, type Nonces, HandshakeHungUp } from './handshake.ts';
 import { LivenessCheck } from './liveness-check.ts';
 import { PeerSession } from './peer-session.ts';
 
@@ -144,7 +144,7 @@ export class PeerLink {
   private stopped = false;
   private dropped = 0;
   private readonly failuresShown = new Set<string>();
-  private lastFailure: string | undefined;
+  private lastFailure: DialFailure | undefined;
   private notSecured: { readonly at: string; readonly reason: string } | undefined;
   private connectionsSoFar = 0;
   /** The number of heartbeat intervals in which nothing has arrived from the peer. */
@@ -489,7 +489,7 @@ export class PeerLink {
   }
 
   /** Why the last connection attempt failed. */
-  get blockedReason(): string | undefined {
+  get blockedReason(): DialFailure | undefined {
     return this.lastFailure;
   }
 
@@ -512,7 +512,7 @@ export class PeerLink {
       .catch((error: unknown) => {
         this.options.called?.(address, false);
         const reason = messageOf(error);
-        this.lastFailure = reason;
+        this.lastFailure = { reason, isHungUp: error instanceof HandshakeHungUp };
         this.noteSecurity(error, `${address.host}:${address.port}`);
         this.showFailure('peer-unreachable', reason);
         this.dialLater();
@@ -550,4 +550,10 @@ export class PeerLink {
     const delayMs = this.backoff.next();
     return random.integer(Math.ceil(delayMs / 2), delayMs);
   }
+}
+
+export interface DialFailure {
+  readonly reason: string;
+  /** True if the peer closed the connection during the handshake. */
+  readonly isHungUp: boolean;
 }

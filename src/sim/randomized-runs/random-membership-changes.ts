@@ -96,7 +96,7 @@ async function join({ world, random }: Context): Promise<MemberChange | undefine
   try {
     await fleet.admit(id, contact);
   } catch (error) {
-    const wasRemoved = error instanceof BrokerError && error.message.includes('was removed');
+    const wasRemoved = error instanceof BrokerError && error.reason === 'broker-removed';
     if (!wasRemoved) throw error;
     // Skip this broker id. An earlier request registered the broker, but the response was lost, so
     // the simulator never started the broker. The cluster has since removed it.

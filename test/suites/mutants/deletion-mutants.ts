@@ -23,12 +23,16 @@ export const DELETION_MUTANTS: Mutants = {
   ),
   'closed-topic-disconnects': mutant(
     "a write with acks=0 to a closed topic closes the connection, and loses other topics' records",
-    ['gateway/kafka/handlers/produce.ts', 'acks === 0 && error instanceof TopicClosed', 'false'],
+    [
+      'gateway/kafka/handlers/produce.ts',
+      "acks === 0 && reasonOf(error) === 'topic-closed'",
+      'false',
+    ],
     'keeps the connection open',
   ),
   'restoring-topic-disconnects': mutant(
     "a write with acks=0 to a topic in a restore closes the connection, and loses other topics' records",
-    ['cluster/replicas/write-checks.ts', 'throw new TopicClosed(', 'throw new BrokerError('],
+    ['cluster/replicas/write-checks.ts', "reason: 'topic-closed',", ''],
     'in a restore keeps the connection open',
   ),
   'reopened-topic-deleted': mutant(

@@ -5,7 +5,6 @@ import { Command } from 'commander';
 import { expect, it, vi } from 'vitest';
 import type { RecoveryRequest } from '../../../src/api/recovery-plan.ts';
 import { registerRecover } from '../../../src/cli/commands/cluster-recover.ts';
-import { NoBrokerReachable } from '../../../src/cli/connect/no-broker-reachable.ts';
 import * as connections from '../../../src/cli/connect/connect-to-cluster.ts';
 import * as stdout from '../../../src/cli/output/stdout.ts';
 import * as nodeConnections from '../../../src/client/connection/node-connection.ts';
@@ -100,11 +99,4 @@ it('passes --archive-wait on once, and says what the survivor waits for and went
     expect.stringMatching(/Broker 3 waits for the archive.* in 60 s: no route.*--archive-wait 0/),
     expect.stringContaining('13 partitions without the archive: no route'),
   ]);
-});
-
-it('says that a broker without data is waiting, and not that it is down', () => {
-  const cause = new Error(
-    `No broker is reachable. Cannot connect to ${REPLACEMENT}: answered 503: {"ready":false,"reasons":[]}.`,
-  );
-  expect(new NoBrokerReachable([REPLACEMENT], cause).message).toContain('is waiting to join');
 });

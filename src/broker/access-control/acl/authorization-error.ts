@@ -3,6 +3,7 @@ import { showUser, WILDCARD } from '../../../model/acl.ts';
 import { BrokerError, type ErrorName } from '../../../model/errors.ts';
 import type { Principal } from '../../../model/principal.ts';
 import type { Operation, Resource } from '../authorizer-types.ts';
+import { withNext } from '../../../model/problem.ts';
 
 export interface Refused {
   readonly operation: Operation;
@@ -36,7 +37,7 @@ export function refusal(principal: Principal, rejected: Refused): BrokerError {
   const line = `${user} ${operation} ${targetOf(resource)}`;
   if (rejected.needsFirstUser === true) {
     const next = 'list a name in super.users, and log in after: npx flotilla user add NAME';
-    return new BrokerError(errorName, `${user} may only add the first super user; ${next}`);
+    return new BrokerError(errorName, withNext(`${user} may only add the first super user`, next));
   }
   if (line.length > LINE_LENGTH_MAX || hasWildcardName(principal, resource)) {
     return new BrokerError(errorName);
@@ -44,7 +45,11 @@ export function refusal(principal: Principal, rejected: Refused): BrokerError {
   if (operation === 'idempotent-write') {
     // Write permission on any topic is enough, and a producer needs that anyway.
     const next = `to allow it, replace TOPIC in: npx flotilla acl add ${user} write topic TOPIC`;
-    return new BrokerError(errorName, `${user} may not write any topic; ${next}`);
+    return new BrokerError(errorName, {
+      ...withNext(`${user} may not write any topic`, next),
+      reason: 'no-acl',
+      subject: `${user} write topic TOPIC`,
+    });
   }
   // Clients describe a topic before they use it, and both permissions include that.
   const isLookup = operation === 'describe' && resource.kind === 'topic';
@@ -55,7 +60,10 @@ export function refusal(principal: Principal, rejected: Refused): BrokerError {
   const next = isDenied
     ? `this names the rule that denies it: npx flotilla acl why ${line}`
     : `${logIn}to allow it${instead}: npx flotilla acl add ${line}`;
-  return new BrokerError(errorName, `${user} may not ${operation} ${target}; ${next}`);
+  return new BrokerError(errorName, {
+    ...withNext(`${user} may not ${operation} ${target}`, next),
+    ...(!isDenied && { reason: 'no-acl', subject: line }),
+  });
 }
 
 /**

@@ -1,5 +1,5 @@
 /** Collects everything from the cluster that may explain why a group is not consuming. */
-import { undoCommandIn } from '../../../metadata/deleted-topics.ts';
+import { undoCommandOf } from '../../../metadata/deleted-topics.ts';
 import type { GroupExplanation } from '../../../api/views/group-description-types.ts';
 import type { JoinedHistory, Leadership } from '../../../api/views/history.ts';
 import type { TransactionView } from '../../../api/views/transactions.ts';
@@ -48,7 +48,10 @@ async function factsOf(
   ]);
   const unknownTopics = described
     .filter(({ error }) => error?.name === 'UNKNOWN_TOPIC_OR_PARTITION')
-    .map(({ name, error }) => ({ name, undo: undoCommandIn(error!.message) }));
+    .map(({ name, error }) => ({
+      name,
+      undo: error?.reason === 'topic-deleted' ? undoCommandOf(error.subject!) : undefined,
+    }));
   const lastEventMs = history.events.at(-1)?.atMs ?? 0;
   return {
     view,

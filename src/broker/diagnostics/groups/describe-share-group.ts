@@ -9,12 +9,13 @@ import type {
   OffsetRange,
   PartitionProgress,
   UnfinishedRecords,
+  Obstacle,
 } from '../../../api/share/requests.ts';
 import type { ShareApi } from '../../../api/broker-api.ts';
 
 export interface DeliveryView extends Pick<
   PartitionProgress,
-  'nextOffset' | 'obstacle' | 'removed' | 'isCompacted' | 'idleMs'
+  'nextOffset' | keyof Obstacle | 'removed' | 'isCompacted' | 'idleMs'
 > {
   /** How many delivered records are not finished. */
   readonly unfinished: number;
@@ -47,6 +48,8 @@ export function deliveryIn(progress: PartitionProgress): DeliveryView {
   const {
     nextOffset,
     obstacle,
+    obstacleKind,
+    obstacleNext,
     removed,
     isCompacted,
     idleMs,
@@ -57,7 +60,18 @@ export function deliveryIn(progress: PartitionProgress): DeliveryView {
   // not notified when a record is acquired. So report at least the number of unfinished records
   // that `records` lists.
   const unfinished = Math.max(progress.unfinished, recordsIn(records));
-  return { nextOffset, unfinished, delayed, records, obstacle, removed, isCompacted, idleMs };
+  return {
+    nextOffset,
+    unfinished,
+    delayed,
+    records,
+    obstacle,
+    obstacleKind,
+    obstacleNext,
+    removed,
+    isCompacted,
+    idleMs,
+  };
 }
 
 /** How many records of the lag have never been delivered. */

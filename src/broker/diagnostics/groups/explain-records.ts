@@ -3,8 +3,7 @@ import { shellOperand } from '../../../base/shell-quoting.ts';
 import { countOf, showCount, showDuration } from '../../../base/format-units.ts';
 import { createDeadLetterTopic } from '../../../model/dead-letter-topic.ts';
 import { showTopicPartition, type TopicPartition } from '../../../model/topic-partition.ts';
-import { DEAD_LETTERS_OF, RECORD_LOCKS_LIMIT } from '../../../model/parsed-messages.ts';
-import type { UnfinishedRecords } from '../../../api/share/requests.ts';
+import type { UnfinishedRecords, Obstacle } from '../../../api/share/requests.ts';
 import {
   memberAt,
   showPartitions,
@@ -12,6 +11,7 @@ import {
 } from '../../../api/views/group-diagnostic-finding.ts';
 import type { GroupView, PartitionView } from './group-view.ts';
 import { recordsIn, undeliveredOf } from './describe-share-group.ts';
+import { problemOf } from '../../../model/problem.ts';
 
 type Range = UnfinishedRecords & TopicPartition;
 
@@ -30,12 +30,6 @@ const FAILURES_MIN = 2;
  * identical, so a few are enough.
  */
 const HOLDERS_MAX = 5;
-/**
- * Leaders report why delivery is blocked as free text (share/share-partition.ts). These functions
- * classify that text.
- */
-const isLetterFailure = (obstacle: string): boolean => obstacle.startsWith(DEAD_LETTERS_OF);
-const isLockLimit = (obstacle: string): boolean => obstacle.includes(RECORD_LOCKS_LIMIT);
 
 export function explainRecords(view: GroupView): Finding[] {
   const ranges = view.partitions.flatMap(rangesOf);
@@ -60,20 +54,17 @@ function failuresOf({ state, attempts }: UnfinishedRecords): number {
   return state === 'acquired' ? attempts - 1 : attempts;
 }
 
-function heldUpBy(
-  { partitions }: GroupView,
-  matches: (obstacle: string) => boolean,
-): PartitionView[] {
-  return partitions.filter(({ delivery }) => matches(delivery?.obstacle ?? ''));
+function heldUpBy({ partitions }: GroupView, kind: Obstacle['obstacleKind']): PartitionView[] {
+  return partitions.filter(({ delivery }) => delivery?.obstacleKind === kind);
 }
 
 function blockedLetters(view: GroupView): Finding[] {
-  const blocked = heldUpBy(view, isLetterFailure);
+  const blocked = heldUpBy(view, 'dead-letters');
   if (blocked.length === 0) return [];
   const partitions = blocked.map(showTopicPartition);
   const waiting = recordsIn(blocked.flatMap(rangesOf).filter(({ state }) => state === 'archiving'));
-  const obstacle = blocked[0]!.delivery!.obstacle!;
-  const [, why = obstacle, command] = /^(.*): (npx flotilla .*)$/s.exec(obstacle) ?? [];
+  const { obstacle, obstacleNext } = blocked[0]!.delivery!;
+  const { text: why, next: command } = problemOf({ message: obstacle, next: obstacleNext });
   return [
     {
       kind: 'dead-letters-blocked',
@@ -87,10 +78,9 @@ function blockedLetters(view: GroupView): Finding[] {
 }
 
 function otherBlocker({ partitions: all }: GroupView): Finding[] {
-  const held = all.filter(({ delivery, fault }) => {
-    const obstacle = fault === undefined ? delivery?.obstacle : undefined;
-    return obstacle !== undefined && !isLetterFailure(obstacle) && !isLockLimit(obstacle);
-  });
+  const held = all.filter(
+    ({ delivery, fault }) => fault === undefined && delivery?.obstacleKind === 'coordinator',
+  );
   if (held.length === 0) return [];
   const partitions = held.map(showTopicPartition);
   return [
@@ -111,7 +101,7 @@ function otherBlocker({ partitions: all }: GroupView): Finding[] {
  * throughput.
  */
 function locksTaken(view: GroupView): Finding[] {
-  const full = heldUpBy(view, isLockLimit);
+  const full = heldUpBy(view, 'record-locks');
   if (full.length === 0) return [];
   const partitions = full.map(showTopicPartition);
   const ranges = full.flatMap(rangesOf);

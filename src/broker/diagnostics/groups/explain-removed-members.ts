@@ -3,15 +3,12 @@
  * what the events show. A closed connection means that the process exited. Missing heartbeats on an
  * open connection can mean either a network failure or a blocking handler.
  */
-import {
-  CONSUMER_FAILED,
-  GIVE_PARTITIONS_BACK,
-  MEMBER_LEFT,
-} from '../../../model/leave-reasons.ts';
+import { CONSUMER_FAILED } from '../../../model/leave-reasons.ts';
 import type { BrokerEvent, Leadership } from '../../../api/views/history.ts';
 import { showDuration } from '../../../base/format-units.ts';
 import { explainTakeover } from './explain-coordinator-failover.ts';
 import { clockTime, memberAt, type Finding } from '../../../api/views/group-diagnostic-finding.ts';
+import { withRemovalFields } from '../../../api/wire/old-sentences.ts';
 
 /**
  * Member removals older than this are not reported, with one exception. If the group is empty and
@@ -62,7 +59,7 @@ export function lossesOf(events: readonly BrokerEvent[]): Loss[] {
     );
     return [
       {
-        removed,
+        removed: withRemovalFields(removed),
         successor,
         returned: ofMember('member-returned'),
         connectionEnded: ofMember('connection-ended'),
@@ -98,31 +95,22 @@ function withSuccessor(finding: Finding, { successor }: Loss, { nowMs }: LossCon
 
 function explainLoss(loss: Loss, context: LossContext): Finding {
   const { removed } = loss;
-  const { memberId = '', clientHost, atMs, reason = '' } = removed;
+  const { memberId = '', clientHost, atMs, reason = '', memberReason: given = '' } = removed;
   const about = { atMs, memberId };
   const who = memberAt(memberId, clientHost);
   const at = clockTime(atMs, context.nowMs);
   switch (removed.loss) {
     case 'left':
-      return { ...about, ...explainLeaving({ who, at, reason, isMissed: context.isMissed }) };
+      return { ...about, ...explainLeaving({ who, at, given, isMissed: context.isMissed }) };
     case 'session':
       return { ...about, ...explainSilence(loss, who, context) };
     case 'rejoin':
-      if (reason.includes(GIVE_PARTITIONS_BACK)) {
-        return {
-          ...about,
-          kind: 'handler-slow',
-          level: 'problem',
-          next: SLOW_NEXT,
-          text: `${who} was removed at ${at}: it kept sending heartbeats but did not release its revoked partitions in time. Its handler was probably busy.`,
-        };
-      }
       return {
         ...about,
         kind: 'handler-slow',
         level: 'problem',
         next: SLOW_NEXT,
-        text: `${who} was removed at ${at}: it kept sending heartbeats but did not rejoin in time during a rebalance. Its handler was probably busy.`,
+        text: `${who} was removed at ${at}: it kept sending heartbeats but did not ${removed.awaited === 'revocation' ? 'release its revoked partitions in time' : 'rejoin in time during a rebalance'}. Its handler was probably busy.`,
       };
     default:
       return {
@@ -140,12 +128,12 @@ const SLOW_HANDLER_ADVICE = "Check this consumer's log and restart it.";
 interface Leaving {
   readonly who: string;
   readonly at: string;
-  readonly reason: string;
+  /** The member's own words, because Kafka's protocol has no other field for them. */
+  readonly given: string;
   readonly isMissed: boolean;
 }
 
-function explainLeaving({ who, at, reason, isMissed }: Leaving): Omit<Finding, 'atMs'> {
-  const given = reason.replace(new RegExp(`^${MEMBER_LEFT}(: )?`), '');
+function explainLeaving({ who, at, given, isMissed }: Leaving): Omit<Finding, 'atMs'> {
   const givenReason = given === '' ? '' : ` Its reason: ${given.replace(/\.$/, '')}.`;
   if (given.startsWith(CONSUMER_FAILED)) {
     return {

@@ -32,11 +32,11 @@ export function readinessOf({
     // A refusal may be old, or come from a stray process, so it only explains a missing leader.
     if (refusal !== undefined) reasons.push(`The other brokers reject this one: ${refusal}.`);
     else if (isolation !== undefined) {
-      const isHungUpOn = callsPlain && isolation.includes('closed during the handshake');
+      const isHungUpOn = callsPlain && isolation.isHungUp;
       const hint = isHungUpOn
         ? '; either they have no data yet, which their /readyz explains, or they require TLS and peer.ssl is off here'
         : '';
-      reasons.push(`This broker cannot reach any of the others (${isolation}${hint}).`);
+      reasons.push(`This broker cannot reach any of the others (${isolation.reason}${hint}).`);
     }
     reasons.push('The metadata partition has no leader.');
   }

@@ -35,6 +35,8 @@ const FIELDS: Readonly<Record<keyof HistoryEvent, FieldType>> = {
   offsets: 'number',
   expireAtMs: 'number',
   loss: 'string',
+  memberReason: 'string',
+  awaited: 'string',
   heardAtMs: 'number',
   connectionEndedAtMs: 'number',
 };

@@ -21,6 +21,20 @@ interface MemberEvent {
  */
 export type Loss = 'left' | 'session' | 'rejoin' | 'sync' | 'disconnected';
 
+export interface Removal {
+  readonly loss: Loss;
+  readonly why: string;
+  /** With `left`: the reason that the member gave, which may be empty. */
+  readonly memberReason?: string;
+  /** With `rejoin`: what the member did not do in time. */
+  readonly awaited?: 'join' | 'revocation';
+}
+
+export function leavingOf({ reason = '' }: { readonly reason?: string }): Removal {
+  const memberReason = reason.slice(0, 255);
+  return { loss: 'left', why: `it left${memberReason && ': '}${memberReason}`, memberReason };
+}
+
 /**
  * Something that happened in a group. These events are used for logs, metrics and the group's
  * history.
@@ -35,16 +49,15 @@ export type GroupEvent =
       readonly members: number;
     }
   | (MemberEvent & { readonly kind: 'member-joined' })
-  | (MemberEvent & {
-      readonly kind: 'member-removed';
-      readonly why: string;
-      readonly loss: Loss;
-      /** When the member was last seen. */
-      readonly heardAtMs: number;
-      /** How the member's connection ended, if it had ended before the member was removed. */
-      readonly connection?: ConnectionEnd;
-      readonly connectionEndedAtMs?: number;
-    })
+  | (MemberEvent &
+      Removal & {
+        readonly kind: 'member-removed';
+        /** When the member was last seen. */
+        readonly heardAtMs: number;
+        /** How the member's connection ended, if it had ended before the member was removed. */
+        readonly connection?: ConnectionEnd;
+        readonly connectionEndedAtMs?: number;
+      })
   /**
    * The next two events are about a member that was already removed after a timeout.
    * `member-returned` means that it has sent another request, and `connection-ended` means that its

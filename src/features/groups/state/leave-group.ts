@@ -1,11 +1,10 @@
 import { BrokerError, type ErrorName } from '../../../model/errors.ts';
-import { MEMBER_LEFT } from '../../../model/leave-reasons.ts';
 import type { Group } from './group.ts';
-import { because } from './join-group.ts';
 import { rebalance, removeMember } from './rebalance.ts';
 import { encodeGenerationKey, encodeGenerationValue } from './records.ts';
 import type { LeaveGroupRequest } from '../../../api/group/requests.ts';
 import type { CoordinatorStep } from './coordinator-step.ts';
+import { leavingOf } from './coordinator-result.ts';
 
 type Leaving = LeaveGroupRequest['members'][number];
 
@@ -67,8 +66,7 @@ function leave(step: CoordinatorStep, group: Group, leaving: Leaving): ErrorName
         ? group.staticMember(groupInstanceId)
         : group.existingMember(leaving);
     if (current === undefined) return 'UNKNOWN_MEMBER_ID';
-    const why = `${MEMBER_LEFT}${because(leaving)}`;
-    removeMember(step, group, current, { loss: 'left', why });
+    removeMember(step, group, current, leavingOf(leaving));
     return undefined;
   } catch (error) {
     if (error instanceof BrokerError) return error.errorName;

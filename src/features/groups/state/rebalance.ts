@@ -3,7 +3,7 @@ import { invariant } from '../../../base/invariant.ts';
 import { BrokerError } from '../../../model/errors.ts';
 import type { Group } from './group.ts';
 import type { Member } from './member.ts';
-import type { Loss } from './coordinator-result.ts';
+import type { Removal } from './coordinator-result.ts';
 import type { GroupResponseOf, JoinedMember } from '../../../api/group/requests.ts';
 import type { CoordinatorStep } from './coordinator-step.ts';
 
@@ -97,7 +97,12 @@ function completeJoin(step: CoordinatorStep, group: Group): void {
   for (const member of group.members) {
     if (member.isJoining || member.groupInstanceId !== undefined) continue;
     const why = `it did not rejoin within ${rebalanceTimeoutMs} ms: its handler may take longer than max.poll.interval`;
-    removeMember(step, group, member, member.hasLostJoin ? LOST_IN_JOIN : { loss: 'rejoin', why });
+    removeMember(
+      step,
+      group,
+      member,
+      member.hasLostJoin ? LOST_IN_JOIN : { loss: 'rejoin', why, awaited: 'join' },
+    );
   }
   if (!electLeader(group)) {
     // Only static members are left and none has joined, so wait until they join or their sessions
@@ -178,7 +183,7 @@ export function removeMember(
   step: CoordinatorStep,
   group: Group,
   member: Member,
-  reason: { readonly loss: Loss; readonly why: string },
+  reason: Removal,
 ): void {
   group.remove(member);
   if (reason.loss !== 'left') group.missed.add(member);

@@ -7,6 +7,7 @@ import { BrokerError } from '../../../model/errors.ts';
 import type { Handler } from '../handler-types.ts';
 import { kafkaError } from '../error-codes.ts';
 import { DUPLICATE_VOTER, findVoter, rejectOtherCluster } from '../voter-checks.ts';
+import { withNext } from '../../../model/problem.ts';
 
 export const addRaftVoter: Handler<'AddRaftVoter'> = async ({ body }, at) => {
   const { clusterId, voterId } = body;
@@ -20,7 +21,10 @@ export const addRaftVoter: Handler<'AddRaftVoter'> = async ({ body }, at) => {
     if (entry === undefined) {
       throw new BrokerError(
         'BROKER_ID_NOT_REGISTERED',
-        `There is no broker ${voterId}; start it with: npx flotilla broker join. It becomes a voter when there is a vacancy.`,
+        withNext(
+          `There is no broker ${voterId}`,
+          'start it with: npx flotilla broker join. It becomes a voter when there is a vacancy',
+        ),
       );
     }
     throw new BrokerError(

@@ -3,7 +3,6 @@
  * topic that does not exist is created if auto.create.topics.enable is set and the client allows it
  * (v4+). The response then waits for the topic's leaders.
  */
-import { undoCommandIn } from '../../../metadata/deleted-topics.ts';
 import type { TopicDescription } from '../../../api/broker-api.ts';
 import { BrokerError, ERRORS } from '../../../model/errors.ts';
 import { type NodeId, type Uuid } from '../../../model/ids.ts';
@@ -56,7 +55,7 @@ export const metadata: Handler<'Metadata'> = async (request, at) => {
   if (body.allowAutoTopicCreation && !at.autoCreatesTopics) {
     const client = { clientId: request.clientId ?? '', host: at.client.host };
     for (const { name, error } of described.filter(isUnknown)) {
-      const deletion = undoCommandIn(error!.message) && error!.message;
+      const deletion = error?.reason === 'topic-deleted' ? error.message : undefined;
       at.missingTopics.requested(name, client, deletion);
     }
   }

@@ -7,7 +7,6 @@
  * transaction. From v13, topics are identified by id.
  */
 import type { Acks, ProduceReceipt } from '../../../api/broker-api.ts';
-import { TopicClosed } from '../../../metadata/deleted-topics.ts';
 import { BrokerError } from '../../../model/errors.ts';
 import type { TransactionClaim } from '../../../model/transaction-types.ts';
 import type { RequestBody, ResponseDraft } from '../../../protocol/kafka/api-registry.ts';
@@ -24,6 +23,7 @@ import { NO_ERROR, kafkaError } from '../error-codes.ts';
 import { LeaderHints } from '../leader-hints.ts';
 import { unknownTopicId, withoutName } from '../topic-ids.ts';
 import { forOlderVersion } from '../transactions.ts';
+import { reasonOf } from '../../../model/problem.ts';
 
 /**
  * The first version whose response can name the current leader. With an older version, a broker
@@ -181,7 +181,7 @@ async function write(
     };
   } catch (error) {
     // The client would reconnect and fail again, and each time lose its writes to other topics.
-    if (acks === 0 && error instanceof TopicClosed)
+    if (acks === 0 && reasonOf(error) === 'topic-closed')
       return { index: partition, errorCode: NO_ERROR, baseOffset: -1, recordErrors: [] };
     const reported = version < IDS_FROM ? error : withoutName(error, topic, at.access);
     const rejection = kafkaError(

@@ -6,6 +6,7 @@ import { BrokerError } from '../../../model/errors.ts';
 import type { Handler } from '../handler-types.ts';
 import { kafkaError } from '../error-codes.ts';
 import { findVoter, rejectOtherCluster, VOTER_NOT_FOUND } from '../voter-checks.ts';
+import { withNext } from '../../../model/problem.ts';
 
 export const removeRaftVoter: Handler<'RemoveRaftVoter'> = async ({ body }, at) => {
   const { clusterId, voterId, voterDirectoryId } = body;
@@ -21,7 +22,10 @@ export const removeRaftVoter: Handler<'RemoveRaftVoter'> = async ({ body }, at) 
     }
     throw new BrokerError(
       'POLICY_VIOLATION',
-      `Broker ${voterId} remains a voter while it belongs to the cluster; to remove it permanently, so that another broker takes over, run: npx flotilla broker remove ${voterId}`,
+      withNext(
+        `Broker ${voterId} remains a voter while it belongs to the cluster`,
+        `to remove it permanently, so that another broker takes over, run: npx flotilla broker remove ${voterId}`,
+      ),
     );
   } catch (error) {
     return kafkaError(error);

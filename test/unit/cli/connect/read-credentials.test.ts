@@ -135,7 +135,7 @@ it.each(['SCRAM-SHA-256', 'SCRAM-SHA-512'] as const)(
     await (await factory.connect(urls)).close();
     expect(await factory.login()).toMatchObject({ sasl: { mechanism: known.toLowerCase() } });
     expect(staleLoginIn(refusal)).toBe(
-      'The user name or the password is wrong. Broker 1 is cut off',
+      'The user name or the password is wrong. Broker 1 is cut off.',
     );
     await gateway.close();
   },

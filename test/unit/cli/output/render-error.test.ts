@@ -11,6 +11,7 @@ import { unknownTopic } from '../../../../src/cluster/topic-errors.ts';
 import { BrokerError } from '../../../../src/model/errors.ts';
 import { DiskFault } from '../../../../src/platform/disk.ts';
 import { printNotice } from '../../../../src/cli/output/stdout.ts';
+import { withNext, ProblemError } from '../../../../src/model/problem.ts';
 
 const text = (error: unknown) => renderError(error).text;
 
@@ -41,16 +42,12 @@ test('a suggested command in a broker\'s error message is printed on its own "Ne
     'Error: There is no topic "x".\nNext: create it with: npx flotilla topic create x',
   );
   const step = 'ask another broker, or see: npx flotilla cluster health';
-  expect(text(new BrokerError('LEADER_NOT_AVAILABLE', `It is so, and so; ${step}`))).toBe(
+  expect(text(new BrokerError('LEADER_NOT_AVAILABLE', withNext('It is so, and so', step)))).toBe(
     `Error: It is so, and so.\nNext: ${step}`,
   );
-  // A trailing `...` is a placeholder for the user to fill in, so it is kept, unlike a final
-  // period.
-  expect(text(new CliError('It is so; make it with: npx flotilla x ...'))).toBe(
-    'Error: It is so.\nNext: make it with: npx flotilla x ...',
-  );
-  expect(text(new BrokerError('INVALID_REQUEST', 'It is so; do: npx flotilla x.'))).toBe(
-    'Error: It is so.\nNext: do: npx flotilla x',
+  const cause = new BrokerError('INVALID_REQUEST', withNext('It is so.', 'Do that.'));
+  expect(text(new Error(`It failed: ${cause.message}`, { cause }))).toBe(
+    'Error: It failed: It is so.\nNext: Do that.',
   );
 });
 
@@ -131,8 +128,11 @@ test('a name that a client chose cannot control the terminal through an error or
 test.each(['\n', '\r\n', '\r', '\n\n  '])(
   'the line break %j in a message becomes a space',
   (gap) => {
-    const hint = `There is no directory; create it with: npx flotilla broker format${gap}Or join.`;
-    expect(text(new Error(hint))).toBe(
+    const hint = withNext(
+      'There is no directory',
+      `create it with: npx flotilla broker format${gap}Or join`,
+    );
+    expect(text(new ProblemError(hint))).toBe(
       'Error: There is no directory.\nNext: create it with: npx flotilla broker format Or join',
     );
     expect(text(new CliError(`It failed:${gap}no route${gap}`, `wait,${gap}then retry.`))).toBe(

@@ -7,8 +7,7 @@
  * when to rejoin.
  */
 import { BrokerError, type ErrorName } from '../../../../model/errors.ts';
-import { MEMBER_LEFT } from '../../../../model/leave-reasons.ts';
-import { because, issueMemberId } from '../join-group.ts';
+import { issueMemberId } from '../join-group.ts';
 import type {
   HeartbeatRequest,
   JoinGroupRequest,
@@ -26,6 +25,7 @@ import { admit, remove, replace, update } from './membership.ts';
 import { reconcile } from './reconcile-member-assignment.ts';
 import type { Profile } from './records.ts';
 import { assignIfDue, isMetadataBehind } from './target-assignment.ts';
+import { leavingOf } from '../coordinator-result.ts';
 
 export function classicJoin(
   step: CoordinatorStep,
@@ -169,7 +169,7 @@ function leave(
       : group.byInstance.get(groupInstanceId);
   if (member === undefined) return 'UNKNOWN_MEMBER_ID';
   if (memberId !== '' && memberId !== member.memberId) return 'FENCED_INSTANCE_ID';
-  remove(step, group, member, { loss: 'left', why: `${MEMBER_LEFT}${because(leaving)}` });
+  remove(step, group, member, leavingOf(leaving));
   return undefined;
 }
 

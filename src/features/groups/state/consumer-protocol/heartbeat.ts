@@ -3,11 +3,9 @@
  * partitions that it owns, or leaves.
  */
 import { BrokerError } from '../../../../model/errors.ts';
-import { MEMBER_LEFT } from '../../../../model/leave-reasons.ts';
 import type { ConsumerHeartbeatRequest } from '../../../../api/group/requests.ts';
 import type { CoordinatorStep } from '../coordinator-step.ts';
 import { invalid } from '../validate-requests.ts';
-import { because } from '../join-group.ts';
 import { requireCapacity } from './size-limits.ts';
 import { setProgress } from './changes.ts';
 import { sortedNames } from './classic-bytes.ts';
@@ -35,6 +33,7 @@ import { hideForbidden, resolveSome } from './resolve-regex-subscriptions.ts';
 import type { TopicFilter } from './coordinator-context.ts';
 import { assignIfDue } from './target-assignment.ts';
 import { checkHeartbeat, isFull } from './validate-heartbeat.ts';
+import { leavingOf } from '../coordinator-result.ts';
 
 export interface GuardedHeartbeat extends ConsumerHeartbeatRequest {
   /**
@@ -222,7 +221,7 @@ function leave(step: CoordinatorStep, request: GuardedHeartbeat, token: number):
       revoking: NO_GRANTS,
     });
   } else {
-    remove(step, group, member, { loss: 'left', why: `${MEMBER_LEFT}${because(request)}` });
+    remove(step, group, member, leavingOf(request));
     afterLoss(step, group, 'a member left');
   }
   step.answer(token, { kind: 'consumer-heartbeat', memberId, memberEpoch, heartbeatIntervalMs: 0 });

@@ -1,6 +1,6 @@
 /** Adds, updates and removes the members of a consumer group, for both protocols. */
 import { BrokerError } from '../../../../model/errors.ts';
-import type { Loss } from '../coordinator-result.ts';
+import type { Removal } from '../coordinator-result.ts';
 import type { CoordinatorStep } from '../coordinator-step.ts';
 import { addMember, dropMember, raiseEpoch, setProfile } from './changes.ts';
 import { ConsumerMember, NO_PROGRESS, type ConsumerGroup } from './consumer-group-state.ts';
@@ -69,7 +69,7 @@ export function remove(
   step: CoordinatorStep,
   group: ConsumerGroup,
   member: ConsumerMember,
-  reason: { readonly loss: Loss; readonly why: string },
+  reason: Removal,
 ): void {
   const { memberId, profile, heardAtMs, connection } = member;
   const { clientId, clientHost } = profile;

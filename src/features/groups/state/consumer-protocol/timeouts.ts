@@ -3,7 +3,7 @@
  * against topics, computes new target assignments, and responds to heartbeats whose response was
  * delayed.
  */
-import type { Loss } from '../coordinator-result.ts';
+import type { Removal } from '../coordinator-result.ts';
 import { afterEnd } from '../timeouts.ts';
 import type { CoordinatorStep } from '../coordinator-step.ts';
 import type { ConsumerGroup, ConsumerMember } from './consumer-group-state.ts';
@@ -12,7 +12,6 @@ import { releaseDue } from './long-poll-heartbeats.ts';
 import { remove } from './membership.ts';
 import { resolveSome, searchAllSoon } from './resolve-regex-subscriptions.ts';
 import { assignIfDue } from './target-assignment.ts';
-import { GIVE_PARTITIONS_BACK } from '../../../../model/leave-reasons.ts';
 
 export function wakeConsumers(step: CoordinatorStep, group: ConsumerGroup): void {
   group.wakeAtMs = Number.POSITIVE_INFINITY;
@@ -47,7 +46,7 @@ function missedDeadline(
   step: CoordinatorStep,
   group: ConsumerGroup,
   member: ConsumerMember,
-): { loss: Loss; why: string } | undefined {
+): Removal | undefined {
   const { awaited, profile } = member;
   if (member.sessionDeadlineMs <= step.nowMs) {
     const silentMs = Math.min(step.nowMs - member.heardAtMs, group.sessionTimeoutOf(member));
@@ -61,7 +60,7 @@ function missedDeadline(
   if (awaited === undefined || awaited.byMs > step.nowMs) return undefined;
   if (awaited.kind === 'sync')
     return { loss: 'sync', why: 'it joined but did not fetch its assignment' };
-  const what = awaited.kind === 'join' ? 'rejoin' : GIVE_PARTITIONS_BACK;
+  const what = awaited.kind === 'join' ? 'rejoin' : 'give partitions back';
   const why = `it did not ${what} within ${profile.rebalanceTimeoutMs} ms: its handler may take longer than max.poll.interval`;
-  return { loss: 'rejoin', why };
+  return { loss: 'rejoin', why, awaited: awaited.kind === 'join' ? 'join' : 'revocation' };
 }

@@ -7,7 +7,6 @@
  * heartbeat.
  */
 import { BrokerError } from '../../../../model/errors.ts';
-import { MEMBER_LEFT } from '../../../../model/leave-reasons.ts';
 import type {
   HeartbeatRequest,
   HeartbeatResponse,
@@ -138,7 +137,7 @@ export class ShareMembership {
     const { heardAtMs } = this.present.get(memberId)!;
     this.present.delete(memberId);
     share.write('member', memberId, null);
-    const why = loss === 'left' ? MEMBER_LEFT : 'its session timed out';
+    const why = loss === 'left' ? 'it left' : 'its session timed out';
     const member = { groupId: this.id, memberId, clientId, clientHost };
     share.step.note({ kind: 'member-removed', ...member, why, loss, heardAtMs });
   }
