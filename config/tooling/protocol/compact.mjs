@@ -8,7 +8,7 @@ export function compactTableOf(root) {
   collect(root, messages);
   const names = messages[0].parent.fullName.split('.').filter(Boolean);
   const lines = messages.map(
-    (message) => `  ${[message.name, ...message.fieldsArray.map(fieldOf)].join(' ')}`,
+    (message) => [message.name, ...message.fieldsArray.map(fieldOf)].join(' '),
   );
   const nested = names.slice(1).reduceRight((inner, key) => `{ ${key}: ${inner} }`, 'messages');
   return `import { messagesOf } from '../minimal-protobuf/table-codec.ts';
@@ -29,10 +29,10 @@ function collect(namespace, messages) {
 }
 
 /**
- * Formats a field as `name:number:type`. The type may have a prefix: `*` for a repeated field, `?`
+ * Formats a field as `name=number:type`. The type may have a prefix: `*` for a repeated field, `?`
  * for an optional field, `{` for a map with string keys, or the name of the field's oneof followed
- * by `/`. The number is omitted if it equals the field's 1-based position, because the table then
- * compresses better.
+ * by `/`. The number is omitted if it equals the field's 1-based position, and the type if it
+ * is the codec's default, because the table then compresses better.
  */
 function fieldOf(field, index) {
   const { name, id, resolvedType, type } = field;
@@ -44,5 +44,9 @@ function fieldOf(field, index) {
   else if (field.repeated) mark = '*';
   else if (isOptional) mark = '?';
   else if (field.partOf) mark = `${field.partOf.name}/`;
-  return `${name}:${id === index + 1 ? '' : id}:${mark}${base}`;
+  const isUsual = mark.endsWith('/')
+    ? base === `${name} ${field.partOf.name}`.replace(/(?:^| )(.)/g, (_, first) => first.toUpperCase())
+    : base === 'string';
+  const suffix = mark + (isUsual ? '' : base);
+  return `${name}${id === index + 1 ? '' : `=${id}`}${suffix && `:${suffix}`}`;
 }

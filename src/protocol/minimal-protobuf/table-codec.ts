@@ -4,10 +4,10 @@
  * is a tenth of the size, although it is much slower. Both behave the same: for example, absent
  * fields get their defaults from the message's prototype.
  *
- * A table has one message per line: its name, followed by `field:number:type` for each field. The
+ * A table has one message per line: its name, followed by `field=number:type` for each field. The
  * type may be prefixed with `*` (repeated), `?` (optional), `{` (a map with string keys), or the
- * name of a oneof and `/`. If the number is empty, it defaults to the position of the field,
- * counting from 1.
+ * name of a oneof and `/`. The number defaults to the position of the field, counting from 1, and
+ * the type to `string`, or for `fetch` in the oneof `request` to `FetchRequest`.
  */
 import { invariant } from '../../base/invariant.ts';
 import { Reader, Writer } from './protobuf-runtime.ts';
@@ -44,6 +44,10 @@ const WIRE_BYTES = 2;
 
 type ScalarName = 'uint32';
 
+function capitalize(word: string): string {
+  return word[0]!.toUpperCase() + word.slice(1);
+}
+
 function isNumber(type: string): boolean {
   return NUMBERS.includes(type) || type === 'double' || type === 'bool';
 }
@@ -56,7 +60,7 @@ function wireTypeOf(type: string): number {
 export function messagesOf(table: string): Record<string, CompactMessage> {
   const messages: Record<string, Message> = {};
   for (const line of table.trim().split('\n')) {
-    const [name, ...fields] = line.trim().split(' ');
+    const [name, ...fields] = line.split(' ');
     messages[name!] = new Message(fields, messages);
   }
   return messages;
@@ -72,14 +76,14 @@ class Message implements CompactMessage {
     this.messages = messages;
     const oneofs = new Map<string, string[]>();
     this.fields = texts.map((text, index) => {
-      const [, name, number, oneof, sign, type] = /^(\w+):(\d*):(?:(\w+)\/|([*?{]))?(\w+)$/.exec(
-        text,
-      )!;
+      const [, name, number, oneof, sign, given] =
+        /^(\w+)=?(\d*):?(?:(\w+)\/|([*?{]))?(\w+)?$/.exec(text)!;
+      const type = given ?? (oneof ? capitalize(name!) + capitalize(oneof) : 'string');
       const others = oneof === undefined ? undefined : (oneofs.get(oneof) ?? []);
       if (oneof !== undefined) oneofs.set(oneof, others!);
       others?.push(name!);
       const mark = oneof === undefined ? ((sign ?? '') as Mark) : 'oneof';
-      return { name: name!, number: Number(number) || index + 1, type: type!, mark, oneof: others };
+      return { name: name!, number: Number(number) || index + 1, type, mark, oneof: others };
     });
     this.byNumber = new Map(this.fields.map((field) => [field.number, field]));
     for (const { name, type, mark } of this.fields) this.prototype[name] = defaultOf(type, mark);
