@@ -134,7 +134,7 @@ export class RemoteBroker implements Omit<ForwardedOperations, 'connectionClosed
 
   async fetch(request: FetchRequest): Promise<FetchResult> {
     const { response, payloads } = await this.ask({ fetch: requests.fetchRequestToWire(request) });
-    return responses.fetchHeader.fromWire(present(response.fetch), payloads);
+    return responses.fetchHeaderFromWire(present(response.fetch), payloads);
   }
 
   async listOffsets(request: ListOffsetsRequest): Promise<ListedOffset> {
@@ -155,7 +155,7 @@ export class RemoteBroker implements Omit<ForwardedOperations, 'connectionClosed
   }
 
   async transferLeadership(tp: TopicPartition, to: NodeId): Promise<void> {
-    await this.ask({ transfer: requests.transferLeadershipRequest.toWire(tp, to) });
+    await this.ask({ transfer: requests.transferLeadershipRequestToWire(tp, to) });
   }
 
   async group(partition: number, request: Uint8Array, call = ''): Promise<Uint8Array> {
@@ -296,7 +296,7 @@ async function execute(
   }
   if (request.fetch) {
     const result = await operations.fetch(requests.fetchRequestFromWire(request.fetch));
-    return encode({ fetch: responses.fetchHeader.toWire(result) }, result.batches);
+    return encode({ fetch: responses.fetchHeaderToWire(result) }, result.batches);
   }
   if (request.listOffsets) {
     const found = await operations.listOffsets(
@@ -314,7 +314,7 @@ async function execute(
     return encode({ metadataResponse: await operations.changeMetadata(request.metadataRequest) });
   }
   if (request.transfer) {
-    const { tp, to } = requests.transferLeadershipRequest.fromWire(request.transfer);
+    const { tp, to } = requests.transferLeadershipRequestFromWire(request.transfer);
     await operations.transferLeadership(tp, to);
     return encode({ transfer: {} });
   }

@@ -144,24 +144,27 @@ export interface Start {
   readonly topicId: Uuid;
 }
 
-export const subscribeResponse = {
-  toWire(start: Start & ReadState): flotilla.v1.SubscribeResponse.$Properties {
-    const { startOffset, topicId } = start;
-    return { startOffset, topicId, ...stateToWire(start) };
-  },
-  fromWire(wire: flotilla.v1.SubscribeResponse.$Properties): Start & ReadState {
-    const { startOffset, topicId } = wire;
-    return {
-      startOffset: offsetOf(startOffset),
-      topicId: uuidOf(topicId),
-      ...stateFromWire(wire),
-    };
-  },
-};
+export function subscribeResponseToWire(
+  start: Start & ReadState,
+): flotilla.v1.SubscribeResponse.$Properties {
+  const { startOffset, topicId } = start;
+  return { startOffset, topicId, ...stateToWire(start) };
+}
 
-export const recordsHeader = { toWire: stateToWire, fromWire: stateFromWire };
+export function subscribeResponseFromWire(
+  wire: flotilla.v1.SubscribeResponse.$Properties,
+): Start & ReadState {
+  const { startOffset, topicId } = wire;
+  return {
+    startOffset: offsetOf(startOffset),
+    topicId: uuidOf(topicId),
+    ...stateFromWire(wire),
+  };
+}
 
-function stateToWire(state: ReadState): Omit<flotilla.v1.SubscribedRecords.$Properties, 'records'> {
+export function stateToWire(
+  state: ReadState,
+): Omit<flotilla.v1.SubscribedRecords.$Properties, 'records'> {
   const { continuity, highWatermark, logStartOffset, leaderEpoch, lastStableOffset = null } = state;
   return {
     continuity: CONTINUITIES.indexOf(continuity.kind),
@@ -174,7 +177,7 @@ function stateToWire(state: ReadState): Omit<flotilla.v1.SubscribedRecords.$Prop
   };
 }
 
-function stateFromWire(wire: WireState): ReadState {
+export function stateFromWire(wire: WireState): ReadState {
   return {
     continuity: continuityFromWire(wire),
     highWatermark: offsetOf(wire.highWatermark),

@@ -41,7 +41,7 @@ interface WirePartition {
   partition?: Maybe<number>;
 }
 
-function partitionToWire(tp: TopicPartition): { topic: string; partition: number } {
+export function partitionToWire(tp: TopicPartition): { topic: string; partition: number } {
   return { topic: tp.topic, partition: int32(tp.partition, 'A partition') };
 }
 
@@ -218,14 +218,19 @@ function optionalInt32(value: number | undefined, what: string): number | null {
   return value === undefined ? null : int32(value, what);
 }
 
-export const addPartitionsRequest = {
-  toWire(name: string, count: number): flotilla.v1.AddPartitionsRequest.$Properties {
-    return { name, partitionCount: int32(count, 'partitionCount') };
-  },
-  fromWire(wire: flotilla.v1.AddPartitionsRequest.$Properties): { name: string; count: number } {
-    return { name: wire.name ?? '', count: wire.partitionCount ?? 0 };
-  },
-};
+export function addPartitionsRequestToWire(
+  name: string,
+  count: number,
+): flotilla.v1.AddPartitionsRequest.$Properties {
+  return { name, partitionCount: int32(count, 'partitionCount') };
+}
+
+export function addPartitionsRequestFromWire(wire: flotilla.v1.AddPartitionsRequest.$Properties): {
+  name: string;
+  count: number;
+} {
+  return { name: wire.name ?? '', count: wire.partitionCount ?? 0 };
+}
 
 type ConfigChanges = Readonly<Record<string, string | null>>;
 
@@ -259,14 +264,18 @@ export function alterTopicConfigRequestFromWire(
   return { name: wire.name ?? '', changes };
 }
 
-export const transferLeadershipRequest = {
-  toWire(tp: TopicPartition, to: NodeId): flotilla.v1.TransferLeadershipRequest.$Properties {
-    return { ...partitionToWire(tp), to };
-  },
-  fromWire(wire: flotilla.v1.TransferLeadershipRequest.$Properties): {
-    tp: TopicPartition;
-    to: NodeId;
-  } {
-    return { tp: partitionFromWire(wire), to: nodeIdOf(wire.to) };
-  },
-};
+export function transferLeadershipRequestToWire(
+  tp: TopicPartition,
+  to: NodeId,
+): flotilla.v1.TransferLeadershipRequest.$Properties {
+  return { ...partitionToWire(tp), to };
+}
+
+export function transferLeadershipRequestFromWire(
+  wire: flotilla.v1.TransferLeadershipRequest.$Properties,
+): {
+  tp: TopicPartition;
+  to: NodeId;
+} {
+  return { tp: partitionFromWire(wire), to: nodeIdOf(wire.to) };
+}

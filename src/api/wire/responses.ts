@@ -111,24 +111,23 @@ export function produceReceiptFromWire(
  * Converts the header of a fetch response. The record batches are not part of the header, and are
  * sent unchanged alongside it.
  */
-export const fetchHeader = {
-  toWire(result: FetchResult): flotilla.v1.FetchResponse.$Properties {
-    const { highWatermark, logStartOffset, leaderEpoch, lastStableOffset = null } = result;
-    return { highWatermark, logStartOffset, leaderEpoch, lastStableOffset };
-  },
-  fromWire(
-    wire: flotilla.v1.FetchResponse.$Properties,
-    batches: readonly Uint8Array[],
-  ): FetchResult {
-    return {
-      batches,
-      highWatermark: offsetOf(wire.highWatermark),
-      ...lastStableOf(wire),
-      logStartOffset: offsetOf(wire.logStartOffset),
-      leaderEpoch: termOf(wire.leaderEpoch),
-    };
-  },
-};
+export function fetchHeaderToWire(result: FetchResult): flotilla.v1.FetchResponse.$Properties {
+  const { highWatermark, logStartOffset, leaderEpoch, lastStableOffset = null } = result;
+  return { highWatermark, logStartOffset, leaderEpoch, lastStableOffset };
+}
+
+export function fetchHeaderFromWire(
+  wire: flotilla.v1.FetchResponse.$Properties,
+  batches: readonly Uint8Array[],
+): FetchResult {
+  return {
+    batches,
+    highWatermark: offsetOf(wire.highWatermark),
+    ...lastStableOf(wire),
+    logStartOffset: offsetOf(wire.logStartOffset),
+    leaderEpoch: termOf(wire.leaderEpoch),
+  };
+}
 
 /** It is a function of its own so that the client's bundles can leave it out. */
 export function listedOffsetToWire(
@@ -176,7 +175,7 @@ export function clusterDescriptionFromWire(
   };
 }
 
-function brokerFromWire(wire: flotilla.v1.Broker.$Properties): BrokerDescription {
+export function brokerFromWire(wire: flotilla.v1.Broker.$Properties): BrokerDescription {
   return {
     nodeId: nodeIdOf(wire.nodeId),
     host: wire.host ?? '',
@@ -189,17 +188,11 @@ function brokerFromWire(wire: flotilla.v1.Broker.$Properties): BrokerDescription
   };
 }
 
-export const brokerDescription = {
-  toWire: (broker: BrokerDescription): flotilla.v1.Broker.$Properties => broker,
-  fromWire: brokerFromWire,
-};
-
-export const producerIdentity = {
-  toWire: (identity: ProducerIdentity): flotilla.v1.InitProducerIdResponse.$Properties => identity,
-  fromWire(wire: flotilla.v1.InitProducerIdResponse.$Properties): ProducerIdentity {
-    return { producerId: wire.producerId ?? 0, producerEpoch: wire.producerEpoch ?? 0 };
-  },
-};
+export function producerIdentityFromWire(
+  wire: flotilla.v1.InitProducerIdResponse.$Properties,
+): ProducerIdentity {
+  return { producerId: wire.producerId ?? 0, producerEpoch: wire.producerEpoch ?? 0 };
+}
 
 export function topicDescriptionsToWire(
   topics: readonly TopicDescription[],

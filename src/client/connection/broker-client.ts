@@ -274,7 +274,7 @@ export class BrokerClient implements api.BrokerApi {
     const answer = await this.fetches.run(NO_BYTES, () =>
       this.call('fetch', { fetch }, this.timeoutMs(request.waitMsMax)),
     );
-    return responses.fetchHeader.fromWire(answer, splitBatches(answer.records ?? NO_BYTES));
+    return responses.fetchHeaderFromWire(answer, splitBatches(answer.records ?? NO_BYTES));
   }
 
   async listOffsets(request: api.ListOffsetsRequest): Promise<api.ListedOffset> {
@@ -292,7 +292,7 @@ export class BrokerClient implements api.BrokerApi {
   }
 
   async addPartitions(name: string, partitionCount: number): Promise<void> {
-    const addPartitions = requests.addPartitionsRequest.toWire(name, partitionCount);
+    const addPartitions = requests.addPartitionsRequestToWire(name, partitionCount);
     await this.call('addPartitions', { addPartitions });
   }
 
@@ -314,14 +314,14 @@ export class BrokerClient implements api.BrokerApi {
   }
 
   async describePartition(tp: TopicPartition): Promise<api.PartitionDescription> {
-    const describePartition = requests.partitionRequest.toWire(tp);
+    const describePartition = requests.partitionToWire(tp);
     return partitionDescriptionFromWire(
       await this.call('describePartition', { describePartition }),
     );
   }
 
   async transferLeadership(tp: TopicPartition, to: NodeId): Promise<void> {
-    const transferLeadership = requests.transferLeadershipRequest.toWire(tp, to);
+    const transferLeadership = requests.transferLeadershipRequestToWire(tp, to);
     await this.call('transferLeadership', { transferLeadership });
   }
 
@@ -345,7 +345,7 @@ export class BrokerClient implements api.BrokerApi {
   }
 
   async initProducerId(): Promise<api.ProducerIdentity> {
-    return responses.producerIdentity.fromWire(
+    return responses.producerIdentityFromWire(
       await this.call('initProducerId', { initProducerId: {} }),
     );
   }
@@ -391,7 +391,7 @@ export class BrokerClient implements api.BrokerApi {
   }
 
   async findCoordinator(groupId: string): Promise<api.BrokerDescription> {
-    return responses.brokerDescription.fromWire(
+    return responses.brokerFromWire(
       await this.call('findCoordinator', { findCoordinator: { groupId } }),
     );
   }

@@ -1,8 +1,8 @@
 /** The subscriptions of one connection, by the correlation id of their request. */
 import {
   subscribeRequestToWire,
-  subscribeResponse,
-  recordsHeader,
+  subscribeResponseFromWire,
+  stateFromWire,
 } from '../../api/wire/partition-subscription-codec.ts';
 import { errorResponseFromWire } from '../../api/wire/responses.ts';
 import { BrokerError } from '../../model/errors.ts';
@@ -110,7 +110,7 @@ export class SubscriptionRegistry {
 
   private take(subscription: Active, frame: ServerFrame): void {
     if (frame.subscribe) {
-      subscription.start = subscribeResponse.fromWire(frame.subscribe);
+      subscription.start = subscribeResponseFromWire(frame.subscribe);
       subscription.next = subscription.start.startOffset;
     } else if (frame.subscribedRecords) {
       deliver(subscription, frame.subscribedRecords);
@@ -146,7 +146,7 @@ function isTimeout(error: unknown): boolean {
 
 function deliver(subscription: Active, wire: flotilla.v1.SubscribedRecords.$Properties): void {
   const batches = splitBatches(wire.records ?? NO_BYTES);
-  const info = recordsHeader.fromWire(wire);
+  const info = stateFromWire(wire);
   const { continuity } = info;
   if (continuity.kind === 'gap') subscription.next = continuity.to;
   if (continuity.kind === 'truncated') subscription.next = continuity.from;

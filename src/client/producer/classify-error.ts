@@ -14,16 +14,13 @@ import {
   KafkaJSSASLAuthenticationError,
 } from '../errors.ts';
 import { reasonOf } from '../../model/problem.ts';
+import { typeOf } from '../consumer/kafka-error-name.ts';
 
 const SEQUENCE_ERRORS: readonly string[] = [
   'OUT_OF_ORDER_SEQUENCE_NUMBER',
   'UNKNOWN_PRODUCER_ID',
   'INVALID_PRODUCER_EPOCH',
 ];
-
-export function typeOf(error: Error | undefined): string {
-  return error instanceof KafkaJSProtocolError ? error.type : '';
-}
 
 /** True if the broker has already written the batch, but no longer knows its offset. */
 export function isDuplicate(error: Error): boolean {

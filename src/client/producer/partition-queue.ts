@@ -47,6 +47,7 @@ import type { SingleSend } from './single-sends.ts';
 import type { SendScheduler } from './send-scheduler.ts';
 import type { RecordMetadata } from '../types/producer.ts';
 import { batchWith, cutAtKeyless, halvesOf, recordsOf } from './split-batch.ts';
+import { typeOf } from '../consumer/kafka-error-name.ts';
 import * as classify from './classify-error.ts';
 
 /**
@@ -484,7 +485,7 @@ export class PartitionQueue {
   private noteFailure(batch: ProducerBatch, error: Error): void {
     this.options.observer?.failed(error);
     batch.error = this.lastError = error;
-    this.mayBeUnknown ||= classify.typeOf(error) === 'NOT_ENOUGH_REPLICAS';
+    this.mayBeUnknown ||= typeOf(error) === 'NOT_ENOUGH_REPLICAS';
     if (classify.isUnknownPartition(error)) this.options.cluster.topics.forget(this.topic);
     if (classify.isOverQuota(error)) {
       // As in Kafka, throttling uses up no retries. The connection waits before it resends.
@@ -589,7 +590,7 @@ export class PartitionQueue {
     const isFirstLoss =
       classify.isLostConnection(error) && failedAttempts <= (cluster.routes ? 2 : 1);
     if (!isFirstLoss) await sleep(clock, this.backoff.next(), this.lifetime.signal);
-    const type = classify.typeOf(error);
+    const type = typeOf(error);
     if (type === 'UNKNOWN_TOPIC_OR_PARTITION') await refreshTopic(this.topic);
     if (type !== '') cluster.topics.forget(this.topic);
   }
@@ -638,7 +639,7 @@ export class PartitionQueue {
       // INVALID_PRODUCER_EPOCH fails the batch. After any other error, the batch stays queued and
       // is resent unchanged. That includes an out-of-order sequence error, because the batch might
       // simply have overtaken the previous one.
-      if (classify.typeOf(error) === 'INVALID_PRODUCER_EPOCH') head.refuse(error);
+      if (typeOf(error) === 'INVALID_PRODUCER_EPOCH') head.refuse(error);
     } else if (
       isSequence &&
       head.hasUnknownOutcome &&
@@ -648,7 +649,7 @@ export class PartitionQueue {
     } else if (isSequence) {
       // After INVALID_PRODUCER_EPOCH, start over with a new producer id, because the broker has no
       // state for this producer anymore. After any other sequence error, a new epoch is enough.
-      if (classify.typeOf(error) === 'INVALID_PRODUCER_EPOCH') this.sequencer.startNewProducer();
+      if (typeOf(error) === 'INVALID_PRODUCER_EPOCH') this.sequencer.startNewProducer();
       else this.sequencer.startNewEpoch();
       for (const batch of this.sent) this.startAgain(batch);
     }
@@ -660,7 +661,7 @@ export class PartitionQueue {
    */
   private async failOrSplit(batch: ProducerBatch): Promise<ProducerBatch[]> {
     const error = batch.error!;
-    const isTooLarge = classify.typeOf(error) === 'MESSAGE_TOO_LARGE';
+    const isTooLarge = typeOf(error) === 'MESSAGE_TOO_LARGE';
     const isInvalid = classify.isInvalidRecord(error) && this.mayIsolateInvalid(batch);
     const mayBeSplit = (isTooLarge || isInvalid) && !batch.hasUnknownOutcome && !batch.isSettled;
     const plain = mayBeSplit ? await this.decompress(batch) : undefined;

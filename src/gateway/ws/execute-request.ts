@@ -78,7 +78,7 @@ export async function handleOperation(
         broker,
         requests.fetchRequestFromWire(frame.fetch!),
       );
-      const header = responses.fetchHeader.toWire(result);
+      const header = responses.fetchHeaderToWire(result);
       return encodeFetchResponse(frame.correlationId, header, result.batches);
     }
     case 'listOffsets': {
@@ -105,7 +105,7 @@ export async function handleOperation(
       });
     }
     case 'transferLeadership': {
-      const { tp, to } = requests.transferLeadershipRequest.fromWire(frame.transferLeadership!);
+      const { tp, to } = requests.transferLeadershipRequestFromWire(frame.transferLeadership!);
       await broker.transferLeadership(tp, to);
       return encodeResponse(frame.correlationId, { transferLeadership: {} });
     }
@@ -122,15 +122,13 @@ export async function handleOperation(
     case 'initProducerId': {
       const identity = await broker.initProducerId();
       return encodeResponse(frame.correlationId, {
-        initProducerId: responses.producerIdentity.toWire(identity),
+        initProducerId: identity,
       });
     }
     case 'findCoordinator': {
       const coordinator = await broker.findCoordinator(frame.findCoordinator!.groupId ?? '');
       return encodeResponse(frame.correlationId, {
-        findCoordinator: responses.brokerDescription.toWire(
-          brokerThrough(coordinator, context.clientRoute),
-        ),
+        findCoordinator: brokerThrough(coordinator, context.clientRoute),
       });
     }
     case 'group': {
@@ -238,7 +236,7 @@ async function aboutTopics(
       await change(() => broker.deleteTopic(frame.deleteTopic!.name ?? ''), context);
       return encodeResponse(frame.correlationId, { deleteTopic: {} });
     case 'addPartitions': {
-      const { name, count } = requests.addPartitionsRequest.fromWire(frame.addPartitions!);
+      const { name, count } = requests.addPartitionsRequestFromWire(frame.addPartitions!);
       await change(() => broker.addPartitions(name, count), context);
       return encodeResponse(frame.correlationId, { addPartitions: {} });
     }

@@ -3,7 +3,7 @@
  * the encoded header, and share the whole frame if their subscription ids are equal.
  */
 import type { FetchResult } from '../../api/broker-api.ts';
-import { recordsHeader, type ReadState } from '../../api/wire/partition-subscription-codec.ts';
+import { stateToWire, type ReadState } from '../../api/wire/partition-subscription-codec.ts';
 import type { Continuity } from '../../model/offset-gaps.ts';
 import { subscribedRecordsEncoder } from '../../protocol/client-frame.ts';
 import type { ResponseChunks } from './execute-request.ts';
@@ -52,5 +52,5 @@ export function readStateOf(result: FetchResult, continuity: Continuity): ReadSt
 }
 
 function encoderOf(result: FetchResult, continuity: Continuity, batches: FetchResult['batches']) {
-  return subscribedRecordsEncoder(recordsHeader.toWire(readStateOf(result, continuity)), batches);
+  return subscribedRecordsEncoder(stateToWire(readStateOf(result, continuity)), batches);
 }

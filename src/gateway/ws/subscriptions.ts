@@ -10,7 +10,7 @@ import type { Access } from '../../broker/access-control/authorizer-types.ts';
 import type { BrokerApi, FetchResult } from '../../api/broker-api.ts';
 import {
   subscribeRequestFromWire,
-  subscribeResponse,
+  subscribeResponseToWire,
 } from '../../api/wire/partition-subscription-codec.ts';
 import type { Continuity } from '../../model/offset-gaps.ts';
 import { BrokerError } from '../../model/errors.ts';
@@ -137,7 +137,7 @@ export class Subscriptions implements SubscriptionOutput {
         this.notices ??= new IdleNotices(broker, fanOut.timers, this.session);
         this.notices.add(id, partition.topic, keepAliveMs);
       }
-      return encodeResponse(id, { subscribe: subscribeResponse.toWire(start) });
+      return encodeResponse(id, { subscribe: subscribeResponseToWire(start) });
     } catch (error) {
       subscription.end();
       this.forget(subscription);

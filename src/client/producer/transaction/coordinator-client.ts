@@ -18,7 +18,8 @@ import {
 import type { FlotillaConnection } from '../../connection/open-connection.ts';
 import { isRetriable, retry } from '../../retry.ts';
 import type { ProducerSettings } from '../producer-settings.ts';
-import { expired, timedOut, typeOf } from '../classify-error.ts';
+import { expired, timedOut } from '../classify-error.ts';
+import { typeOf } from '../../consumer/kafka-error-name.ts';
 
 const REPEAT_MS = 1000;
 /** An idle transactional id expires after a week, or after six hours if its coordinator is full. */
@@ -163,7 +164,7 @@ export class CoordinatorClient {
     try {
       this.adopt(await this.end('abort'));
     } catch (error) {
-      if (typeOf(error as Error) !== 'INVALID_PRODUCER_ID_MAPPING') this.rejected(error as Error);
+      if (typeOf(error) !== 'INVALID_PRODUCER_ID_MAPPING') this.rejected(error as Error);
       // The transactional id expired while the producer was idle. Initialize it again, which fails
       // if another producer has taken it over.
       await this.next();
