@@ -70,8 +70,8 @@ function fault({ from, to }: Import, rules: Layers): string | undefined {
   if (sourceLayer === undefined) return 'comes from a folder that is not in the table';
   if (targetLayer !== undefined) return targetLayer < sourceLayer ? undefined : 'does not go down';
   // Folders such as `client` and `sim` are outside the numbered layers (`side` in layers.json).
-  // Among the layers, only the top ones, `server.ts` and `cli`, are allowed to import them.
-  if (side[target] !== undefined && sourceLayer >= layers['server.ts']!) return undefined;
+  // Among the layers, only the top ones, `server` and `cli`, are allowed to import them.
+  if (side[target] !== undefined && sourceLayer >= layers['server']!) return undefined;
   return 'goes to a folder that it may not know';
 }
 

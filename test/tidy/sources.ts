@@ -45,10 +45,7 @@ export function readJson(path: string): unknown {
   return readJsonSync(`${ROOT}${path}`);
 }
 
-/**
- * Returns the second component of a path: `raft` for `src/raft/raft-node.ts`, and `server.ts` for
- * `src/server.ts`.
- */
+/** Returns the second component of a path: `raft` for `src/raft/raft-node.ts`. */
 export function topFolder(path: string): string {
   return path.split('/')[1]!;
 }

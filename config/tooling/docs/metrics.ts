@@ -8,7 +8,7 @@ import { makeDevCertificates } from '../../../src/cli/cert/dev-certificates.ts';
 import { newId } from '../../../src/cli/generate-kafka-uuid.ts';
 import { parseBrokerConfig } from '../../../src/config/broker-config.ts';
 import type { MetricDescription } from '../../../src/nodejs/prometheus-meter.ts';
-import { startBroker } from '../../../src/server.ts';
+import { startBroker } from '../../../src/server/start-broker.ts';
 import { freePorts } from '../../../test/support/free-ports.ts';
 
 export const GENERATE_METRICS_DOC = 'npm run docs';

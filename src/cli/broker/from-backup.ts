@@ -9,7 +9,7 @@ export async function fromBackup(directory: string): Promise<MetaProperties> {
     import('../../host/files/from-backup.ts'),
     import('../../storage/meta-properties.ts'),
     import('../../nodejs/node-disk.ts'),
-    import('../../server.ts'),
+    import('../../server/lock-data.ts'),
   ]);
   const disk = new NodeDisk();
   const lock = await lockData(disk, directory);

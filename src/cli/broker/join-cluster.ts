@@ -17,7 +17,7 @@ import { formatOfLevel, METADATA_LEVEL } from '../../metadata/metadata-feature-l
 import { nodeId, uuid, type NodeId, type Uuid } from '../../model/ids.ts';
 import { makeDataDirectory } from '../../nodejs/data-directory-permissions.ts';
 import { NodeDisk } from '../../nodejs/node-disk.ts';
-import { lockData } from '../../server.ts';
+import { lockData } from '../../server/lock-data.ts';
 import {
   formatDirectory,
   formatUnused,

@@ -13,7 +13,7 @@ export async function relocate(
   const [{ writeAddresses }, { NodeDisk }, { lockData }] = await Promise.all([
     import('../../storage/address-rewrite.ts'),
     import('../../nodejs/node-disk.ts'),
-    import('../../server.ts'),
+    import('../../server/lock-data.ts'),
   ]);
   const disk = new NodeDisk();
   const lock = await lockData(disk, directory);

@@ -12,7 +12,7 @@ import { NodeDisk } from '../../nodejs/node-disk.ts';
 import { createLogger } from '../../nodejs/logger.ts';
 import { PrometheusMeter } from '../../nodejs/prometheus-meter.ts';
 import { NodeRandom } from '../../nodejs/node-random.ts';
-import { openTls } from '../../server.ts';
+import { openTls } from '../../server/open-tls.ts';
 import { TcpNetwork } from '../../transport/tcp-network.ts';
 import { WaitingLog } from './waiting-log.ts';
 

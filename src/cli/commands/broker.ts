@@ -330,7 +330,7 @@ async function serve(
   // Limit V8's young generation before the broker's modules are loaded, because loading them would
   // make it grow.
   (await import('../../nodejs/young-generation-size.ts')).limitYoungSpace();
-  const { startBroker } = await import('../../server.ts');
+  const { startBroker } = await import('../../server/start-broker.ts');
   const { returnMemoryWhenIdle } = await import('../../nodejs/idle-gc.ts');
   const { startMinorGc } = await import('../../nodejs/minor-gc-trigger.ts');
   const running = await startBroker(config, endAtOnce, localBrokers);

@@ -25,7 +25,7 @@ it('the bundled CLI contains no other package than fzstd', () => {
     .filter((name) => name.endsWith('.map'))
     .map((name) => JSON.parse(readFileSync(join(directory, name), 'utf8')) as { sources: string[] })
     .flatMap((map) => map.sources);
-  expect(inputs).toContainEqual(expect.stringMatching(/\/src\/server\.ts$/));
+  expect(inputs).toContainEqual(expect.stringMatching(/\/src\/server\/start-broker\.ts$/));
   expect(inputs.filter((path) => !/^[./]*src\//.test(path))).toEqual([
     expect.stringContaining('/fzstd/'),
   ]);

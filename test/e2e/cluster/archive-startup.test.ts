@@ -13,7 +13,7 @@ import { formatBroker } from '../../../src/cli/broker/format-data-directory.ts';
 import { newId } from '../../../src/cli/generate-kafka-uuid.ts';
 import { resolveBrokerConfig } from '../../../src/config/broker-config.ts';
 import { NodeDisk } from '../../../src/nodejs/node-disk.ts';
-import { startBroker } from '../../../src/server.ts';
+import { startBroker } from '../../../src/server/start-broker.ts';
 import { isUnused } from '../../../src/storage/meta-properties.ts';
 import { freePorts, HOST } from '../../support/free-ports.ts';
 import { s3Mock } from '../../support/s3-mock.ts';

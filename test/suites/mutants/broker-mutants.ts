@@ -514,9 +514,9 @@ export const BROKER_MUTANTS: Mutants = {
     faults: ['blocked-change'],
     edits: [
       {
-        file: 'broker/broker-node.ts',
+        file: 'broker/join-metadata-quorum.ts',
         search:
-          'this.host.peers.set([...image.brokers, ...image.removedBrokers].map(peerAddressOf));',
+          'host.peers.set([...image.brokers, ...image.removedBrokers].map(peerAddressOf));',
         replace: '',
       },
     ],

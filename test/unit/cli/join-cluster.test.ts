@@ -9,7 +9,7 @@ import { formatBroker } from '../../../src/cli/broker/format-data-directory.ts';
 import { joinCluster } from '../../../src/cli/broker/join-cluster.ts';
 import { parseVoters } from '../../../src/cli/option-value-parsers.ts';
 import { resolveBrokerConfig } from '../../../src/config/broker-config.ts';
-import { startBroker } from '../../../src/server.ts';
+import { startBroker } from '../../../src/server/start-broker.ts';
 import { freePorts } from '../../support/free-ports.ts';
 
 const CLUSTER_ID = 'JlhB-wI36hBsy41J5lngLA';
