@@ -8,7 +8,7 @@ const WARNING_MS = 60_000;
 export interface BackgroundRetry {
   readonly clock: Clock;
   readonly signal: AbortSignal;
-  /** The wait before each attempt. The first has the number 0. */
+  /** The wait before each attempt. The first has the number 0, and only it may have none. */
   readonly delayMs: (attempt: number) => number;
   /** Gets the last error once the attempts have failed for a minute, and then once a minute. */
   readonly warn: (error: unknown) => void;
@@ -24,7 +24,9 @@ export async function retryInBackground(
   let warningMs: number | undefined;
   for (let count = 0; ; count += 1) {
     try {
-      await sleep(clock, delayMs(count), signal);
+      const waitMs = delayMs(count);
+      if (waitMs > 0) await sleep(clock, waitMs, signal);
+      signal.throwIfAborted();
       if (await attempt()) return;
       warningMs = undefined;
     } catch (error) {

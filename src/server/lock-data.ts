@@ -22,7 +22,10 @@ export async function lockData(
     if (!(error instanceof DiskFault)) throw error;
     if (error.kind === 'not-found') {
       throw new StartRefused(
-        withNext(`There is no data directory ${directory}`, 'if this broker has run before, mount its volume, or correct --data or data.dir. Otherwise see how to create one with "npx flotilla broker format --help" or, if this broker has lost its disk, how to join as a new broker: npx flotilla broker join --help'),
+        withNext(
+          `There is no data directory ${directory}`,
+          'if this broker has run before, mount its volume, or correct --data or data.dir. Otherwise see how to create one with "npx flotilla broker format --help" or, if this broker has lost its disk, how to join as a new broker: npx flotilla broker join --help',
+        ),
       );
     }
     if (error.kind === 'not-permitted') {

@@ -7,7 +7,10 @@ import type { PeerConnections } from '../../host/peers/peer-connections.ts';
 import type { MetadataImage } from '../../metadata/metadata-image.ts';
 import { BASE_LEVEL, METADATA_LEVEL } from '../../metadata/metadata-feature-level.ts';
 import { isSameRegistration } from '../../metadata/register-broker.ts';
-import type { Clock, Timer } from '../../platform/clock.ts';
+import { messageOf } from '../../base/error-message.ts';
+import { retryInBackground } from '../../platform/background-retry.ts';
+import type { Clock } from '../../platform/clock.ts';
+import type { Logger } from '../../platform/logger.ts';
 import type { MetaProperties } from '../../storage/meta-properties.ts';
 import type { Endpoint } from '../advertised-addresses.ts';
 import type { ControllerClient } from './controller-client.ts';
@@ -19,6 +22,7 @@ const REGISTER_INTERVAL_MS = 5000;
 
 export interface RegistrationModules {
   readonly clock: Clock;
+  readonly logger: Logger;
   readonly place?: DataPlace | undefined;
   readonly peers: Pick<PeerConnections, 'address' | 'announce'>;
   readonly admin: Pick<ControllerClient, 'raiseLevel' | 'raiseToBaseLevel' | 'registerBroker'>;
@@ -40,8 +44,7 @@ export class Registration {
   private readonly config: BrokerConfig;
   private readonly meta: MetaProperties;
   private readonly modules: RegistrationModules;
-  private timer: Timer | undefined;
-  private stopped = false;
+  private readonly stopping = new AbortController();
 
   constructor(config: BrokerConfig, meta: MetaProperties, modules: RegistrationModules) {
     this.config = config;
@@ -50,9 +53,9 @@ export class Registration {
   }
 
   register(endpoint: Endpoint): void {
-    if (this.stopped) return;
-    this.timer = undefined;
-    const { peers, admin, image } = this.modules;
+    const { signal } = this.stopping;
+    if (signal.aborted) return;
+    const { peers, admin, image, clock, logger } = this.modules;
     const { nodeId, directoryId } = this.meta;
     const peerPort = this.config.advertisedPeerPort ?? peers.address.port;
     peers.announce({ host: endpoint.host, port: peerPort }, peers.address);
@@ -67,33 +70,24 @@ export class Registration {
       defaults: votedDefaultsOf(this.config),
       ...(rack === undefined ? {} : { rack }),
     };
-    admin.registerBroker(broker).then(
-      async () => {
-        this.isDone = true;
-        const done = await Promise.all([this.raiseLevel(), this.catchUp()]);
-        const known = image().broker(nodeId);
-        const isWhole = known !== undefined && isSameRegistration(known, broker);
-        // Register again if the metadata lacks part of this broker's registration. That happens
-        // when an older controller drops fields that it does not know, so keep retrying until a
-        // newer controller takes over.
-        //
-        // The metadata might also just be lagging on this broker. The extra registration is
-        // harmless in that case.
-        if (!isWhole || done.includes(false))
-          this.scheduleRegistration(REGISTER_INTERVAL_MS, endpoint);
-      },
-      () => this.scheduleRegistration(RETRY_MS, endpoint),
-    );
+    let waitMs = 0;
+    const warn = (error: unknown) =>
+      logger.warn('broker-not-registered', { reason: messageOf(error) });
+    void retryInBackground({ clock, signal, delayMs: () => waitMs, warn }, async () => {
+      waitMs = RETRY_MS;
+      await admin.registerBroker(broker);
+      waitMs = REGISTER_INTERVAL_MS;
+      this.isDone = true;
+      const done = await Promise.all([this.raiseLevel(), this.catchUp()]);
+      // An older controller drops the fields that it does not know, so register again until a newer
+      // one takes over. If this broker's metadata merely lags, that is harmless.
+      const known = image().broker(nodeId);
+      return known !== undefined && isSameRegistration(known, broker) && !done.includes(false);
+    });
   }
 
   stop(): void {
-    this.stopped = true;
-    this.timer?.cancel();
-  }
-
-  private scheduleRegistration(afterMs: number, endpoint: Endpoint): void {
-    if (this.stopped) return;
-    this.timer = this.modules.clock.setTimer(afterMs, () => this.register(endpoint));
+    this.stopping.abort();
   }
 
   /**

@@ -10,7 +10,9 @@ import type { PartitionAge } from './state/coordinator-step.ts';
 import type { MultiRaftHost } from '../../host/multi-raft-host.ts';
 import type { Replica } from '../../partition/replica.ts';
 import { Condition } from '../../platform/timers.ts';
-import type { Clock, Timer } from '../../platform/clock.ts';
+import type { Clock } from '../../platform/clock.ts';
+import { messageOf } from '../../base/error-message.ts';
+import { retryInBackground } from '../../platform/background-retry.ts';
 import type { Logger } from '../../platform/logger.ts';
 import type { Random } from '../../platform/random.ts';
 import { CoordinatorLeadership } from '../../cluster/coordinator/coordinator-leadership.ts';
@@ -50,7 +52,7 @@ export class GroupShard implements CoordinatorShard {
    * because a topic might have been recreated with the same name (see `cleanUpDeletedTopics`).
    */
   private deferredDeletions: Set<string> | undefined;
-  private catchUpRetry: Timer | undefined;
+  private catchingUp: AbortController | undefined;
   /**
    * Wakes the callers of `waitUntil` when a batch is applied or this replica stops being the active
    * coordinator.
@@ -72,7 +74,7 @@ export class GroupShard implements CoordinatorShard {
       },
       onResigned: () => {
         this.deferredDeletions = undefined;
-        this.catchUpRetry?.cancel();
+        this.catchingUp?.abort();
         this.changed.notifyAll();
       },
     });
@@ -167,16 +169,17 @@ export class GroupShard implements CoordinatorShard {
     activeCoordinator: ActiveGroupCoordinator,
     candidates: Set<string>,
   ): Promise<void> {
-    const { clock, metadataCaughtUp, topicId } = this.modules;
-    try {
-      await metadataCaughtUp();
-    } catch {
-      if (this.activeCoordinator !== activeCoordinator) return;
-      this.catchUpRetry = clock.setTimer(CATCH_UP_RETRY_MS, () => {
-        void this.cleanUpDeletedTopics(activeCoordinator, candidates);
-      });
-      return;
-    }
+    const { clock, logger, metadataCaughtUp, topicId } = this.modules;
+    this.catchingUp = new AbortController();
+    await retryInBackground(
+      {
+        clock,
+        signal: this.catchingUp.signal,
+        delayMs: (attempt) => (attempt === 0 ? 0 : CATCH_UP_RETRY_MS),
+        warn: (error) => logger.warn('deleted-topics-not-checked', { reason: messageOf(error) }),
+      },
+      async () => (await metadataCaughtUp(), true),
+    );
     if (this.activeCoordinator !== activeCoordinator) return;
     this.deferredDeletions = undefined;
     activeCoordinator.metadataCaughtUp();

@@ -13,7 +13,7 @@ import { STREAMS_CONFIG } from '../../metadata/durable-stream-topics.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { STREAM_TABLE_TOPIC } from '../../model/topic-partition.ts';
 import type { Replica } from '../../partition/replica.ts';
-import { Condition } from '../../platform/timers.ts';
+import { retryInBackground } from '../../platform/background-retry.ts';
 import { BatchBuilder } from '../../record/batch-builder.ts';
 import { iterateRecords } from '../../record/iterate-records.ts';
 import { endOffsetOf } from '../../storage/reading/find-timestamp.ts';
@@ -150,7 +150,7 @@ export class CheckpointWriter {
   readonly replica: Replica;
   private readonly partition: StreamPartition;
   private readonly term: LeaderTerm;
-  private readonly stopping: Condition;
+  private readonly stopping = new AbortController();
   /**
    * The end offset that this writer expects the checkpoint partition to have. The next write fails
    * if the actual end offset differs. Undefined until the writer has read the partition.
@@ -162,7 +162,6 @@ export class CheckpointWriter {
     this.replica = replica;
     this.partition = partition;
     this.term = new LeaderTerm(replica);
-    this.stopping = new Condition(partition.modules.clock);
     void this.run();
   }
 
@@ -173,27 +172,36 @@ export class CheckpointWriter {
   stop(): void {
     this.term.close();
     this.partition.table.changedKeys = undefined;
-    this.stopping.notifyAll();
+    this.stopping.abort();
   }
 
-  private async run(): Promise<void> {
-    const { table, modules } = this.partition;
-    while (!this.term.isClosed) {
-      await this.stopping.wait({ timeoutMs: modules.tuning.checkpointIntervalMs });
+  private run(): Promise<void> {
+    const { table, modules, name: partition } = this.partition;
+    const retry = {
+      clock: modules.clock,
+      signal: this.stopping.signal,
+      delayMs: () => modules.tuning.checkpointIntervalMs,
+      warn: (error: unknown) =>
+        modules.logger.warn('stream-checkpoint-not-written', {
+          partition,
+          reason: messageOf(error),
+        }),
+    };
+    return retryInBackground(retry, async () => {
       try {
         this.requireActive();
         if (this.endOffset === undefined) await this.findChangedRows();
         await this.writeChangedRows();
       } catch (error) {
-        if (this.term.isClosed) return;
+        if (this.term.isClosed) return true;
         // After a failed write it is unknown which rows were stored, so the next attempt compares
         // the table with the stored rows again.
         this.endOffset = undefined;
         table.changedKeys = undefined;
-        const details = { partition: this.partition.name, reason: messageOf(error) };
-        modules.logger.debug('stream-checkpoint-not-written', details);
+        throw error;
       }
-    }
+      return this.term.isClosed;
+    });
   }
 
   private async findChangedRows(): Promise<void> {

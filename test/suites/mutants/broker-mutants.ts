@@ -515,8 +515,7 @@ export const BROKER_MUTANTS: Mutants = {
     edits: [
       {
         file: 'broker/join-metadata-quorum.ts',
-        search:
-          'host.peers.set([...image.brokers, ...image.removedBrokers].map(peerAddressOf));',
+        search: 'host.peers.set([...image.brokers, ...image.removedBrokers].map(peerAddressOf));',
         replace: '',
       },
     ],
