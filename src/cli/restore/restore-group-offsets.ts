@@ -84,7 +84,9 @@ async function setOffsets(
     }
     return 'set';
   } catch (error) {
-    if (!isBrokerError(error) || error.errorName !== 'GROUP_ID_NOT_FOUND') throw error;
+    if (!isBrokerError(error)) throw error;
+    if (!error.retriable) await use((broker) => requireTopics(broker, ids));
+    if (error.errorName !== 'GROUP_ID_NOT_FOUND') throw error;
     const listed = all.map((one) => `${showTopicPartition(one)} at ${one.offset}`).join(', ');
     warn(
       `The group ${groupId} is now of another type, so its offsets were not restored: ${listed}.`,
