@@ -142,8 +142,9 @@ export class FeedWorld implements World {
     await this.openGateway(id);
   }
 
-  kafka(feed: Partial<Feed> = {}): Kafka {
+  kafka(feed: Partial<Feed> = {}, host = 'client'): Kafka {
     return clientIn(this, {
+      host,
       isBrowser: true,
       ...(feed.sockets && { sockets: feed.sockets }),
       config: {

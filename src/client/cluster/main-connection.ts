@@ -105,7 +105,7 @@ export class MainConnection {
   private readonly dialer: Dialer;
   private readonly mover: BrokerMover;
   private readonly failover: SilentBrokerFailover;
-  private readonly feed = new StatusFeed();
+  readonly statusFeed = new StatusFeed();
   private readonly listeners = new Set<ConnectionListener>();
   protected current: FlotillaConnection | undefined;
   /** Like `current`, but stays set after the connection has ended. */
@@ -283,7 +283,7 @@ export class MainConnection {
   }
 
   status(): AsyncIterableIterator<ClientStatus> {
-    return this.feed.read();
+    return this.statusFeed.read();
   }
 
   /**
@@ -528,7 +528,7 @@ export class MainConnection {
   }
 
   private report(status: ClientStatus): void {
-    this.feed.push(status);
+    this.statusFeed.push(status);
     if (this.lifetime) this.options.combinedStatus?.update(this, status);
   }
 

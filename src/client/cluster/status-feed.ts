@@ -2,7 +2,7 @@
  * Implements `status()`: broadcasts changes of the client's connection state to any number of
  * readers.
  */
-import type { ClientStatus } from '../types/instrumentation-events.ts';
+import type { ClientStatus, PartitionWaitingKeys } from '../types/instrumentation-events.ts';
 
 /**
  * The maximum number of unread status changes per reader. A reader that falls behind loses the
@@ -13,6 +13,7 @@ const UNREAD_MAX = 64;
 export class StatusFeed {
   private readonly readers = new Set<StatusReader>();
   private last: ClientStatus | undefined;
+  private waitingKeys: readonly PartitionWaitingKeys[] | undefined;
 
   /** The iterator starts with the current status. */
   read(): AsyncIterableIterator<ClientStatus> {
@@ -23,8 +24,14 @@ export class StatusFeed {
   }
 
   push(status: ClientStatus): void {
-    this.last = status;
-    for (const reader of [...this.readers]) reader.push(status);
+    const { waitingKeys } = this;
+    this.last = waitingKeys && status.kind === 'connected' ? { ...status, waitingKeys } : status;
+    for (const reader of [...this.readers]) reader.push(this.last);
+  }
+
+  setWaitingKeys(waitingKeys: StatusFeed['waitingKeys']): void {
+    this.waitingKeys = waitingKeys;
+    if (this.last?.kind === 'connected') this.push({ kind: 'connected', broker: this.last.broker });
   }
 }
 

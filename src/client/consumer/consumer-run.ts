@@ -17,6 +17,7 @@ import { EachBatchInvoker, reportBatch, type RunConfig } from './each-batch-invo
 import type { ConsumerContext } from './consumer-context.ts';
 import { earlierRetryTopics } from './earlier-retry-topics.ts';
 import { FetchEvents } from './fetch-events.ts';
+import type { KafkaBatch } from './kafka-batch.ts';
 import { OwnedPartitions, type PartitionStart } from './owned-partitions.ts';
 import { commitsOf } from './validate-offset-arguments.ts';
 import type { CreateOwnership, MemberIds, Ownership } from './partition-assignment-interface.ts';
@@ -25,7 +26,6 @@ import type { TopicPartitionMap } from './topic-partition-map.ts';
 import { PartitionWorker, type Worker, type WorkerOptions } from './partition-worker.ts';
 import type { PausedPartitions } from './paused-partitions.ts';
 import { RecordInvoker } from './record-invoker.ts';
-import type { RecordHost } from './record-worker.ts';
 import type { RunnerHost } from './runner-host.ts';
 import { SlowCallMonitor } from './slow-call-monitor.ts';
 import { SessionLease } from './session-lease.ts';
@@ -238,14 +238,14 @@ export class ConsumerRun {
       await topics.findRetryTopics();
     }
     if (!isByRecord(run)) return;
-    const host: RecordHost = {
+    const host = {
       slots: this.concurrency,
       invoker,
       autoCommitIfDue: () => this.ownership.autoCommitIfDue(),
-      extendsCredit: context.platform.embedded !== undefined,
-      batchBegins: (batch) => reportBatch(context, batch),
+      movesRecords: Boolean(run.retryLater),
+      batchBegins: (batch: KafkaBatch) => reportBatch(context, batch),
     };
-    this.createWorker = createRecordWorkers(host, topics);
+    this.createWorker = createRecordWorkers(context, host, topics);
   }
 
   private async zombiesEnded(): Promise<boolean> {

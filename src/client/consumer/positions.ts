@@ -133,7 +133,7 @@ export class Positions {
    */
   follow(tp: TopicPartition, records: OffsetTracker): void {
     const entry = this.entries.get(tp);
-    if (entry) Object.assign(entry, { records, noted: 0, noting: 0 });
+    if (entry) Object.assign(entry, { records, noted: records.count, noting: records.count });
   }
 
   /**
@@ -190,7 +190,7 @@ export class Positions {
    */
   isAhead({ offset, ...tp }: TopicPartition & { readonly offset: number }): boolean {
     const records = this.entries.get(tp)?.records;
-    return records !== undefined && offset > records.progress().offset;
+    return records !== undefined && offset > records.position();
   }
 
   committed(offsets: readonly OffsetToCommit[]): void {

@@ -2,24 +2,22 @@
  * Delivers the records of one partition to the application concurrently. Records with the same key
  * are handled one at a time, in order. Records without a key never wait for another.
  *
- * The partition has `concurrency` slots. A record takes one for its first call, and keeps it until
- * it is finished, also while it waits for a retry. So an outage holds the backlog back, and one
- * slot means partition order.
- *
- * A record is decoded only when a slot is free. If its key is busy, it waits and the next one is
- * decoded, up to a limit on the memory of waiting records.
+ * A record is decoded only when a slot is free (key-scheduler.ts). If its key is busy, it waits in
+ * that key's queue (offset-tracker.ts), and the next one is decoded. When the queues take too much
+ * memory, those of failing and slow keys are forgotten, and read again later (catch-up-reader.ts).
  */
+import type { WaitingKeys } from '../../model/commit-note.ts';
 import type { Uuid } from '../../model/ids.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import type { Timer } from '../../platform/clock.ts';
-import { recordsCountAt } from '../../record/batch-header.ts';
 import type { KafkaMessage } from '../types/consumer.ts';
+import { type CatchUpContext, CatchUpReader } from './catch-up-reader.ts';
 import { HandlerCall } from './handler-call.ts';
 import type { Setback } from './handler-failure-policy.ts';
-import { OffsetTracker } from './offset-tracker.ts';
 import { KafkaBatch } from './kafka-batch.ts';
-import { KeyOrderedQueue } from './key-ordered-queue.ts';
+import { type CallKind, KeyScheduler, type RetryLimit } from './key-scheduler.ts';
 import type { MessageCursor } from './message-cursor.ts';
+import { OffsetTracker } from './offset-tracker.ts';
 import type { FeedLink, FeedStart, PartitionFetcher, TakenBatches } from './partition-fetcher.ts';
 import {
   abortCalls,
@@ -30,45 +28,37 @@ import {
   type WorkerOptions,
 } from './partition-worker.ts';
 import type { RecordInvoker } from './record-invoker.ts';
+import {
+  copyOf,
+  type Job,
+  type KeyId,
+  keyIdOf,
+  type KeyQueue,
+  type OpenBatch,
+  sizeOf,
+} from './record-job.ts';
+import type { WaitingKeysReport } from './waiting-keys-report.ts';
 
+/** What the partitions of a consumer share. */
 export interface RecordHost {
+  readonly context: CatchUpContext;
   readonly slots: number;
-  /** If true, the credit is only for reading ahead, so that large records can fill all slots. */
-  readonly extendsCredit: boolean;
+  /** True with `deadLetters` or `retryLater`. */
+  readonly movesRecords: boolean;
+  /** If true, no call keeps a batch in memory, so `heldBytes` is exact. A broker needs that. */
+  readonly copiesRecords: boolean;
   readonly invoker: Pick<RecordInvoker, 'recordOf' | 'delayMs' | 'invoke' | 'failed'>;
+  readonly retryLimit: RetryLimit;
+  readonly report: Pick<WaitingKeysReport, 'add' | 'remove'>;
   /** Starts an automatic offset commit if one is due, which the worker awaits after each call. */
   autoCommitIfDue(): Promise<void> | undefined;
-  /** Called when a batch starts. Returns a function to call when all its records are finished. */
+  /** Called when a batch starts. Returns a function to call when the worker is done with it. */
   batchBegins(batch: KafkaBatch): (() => void) | undefined;
-}
-
-/** A batch that was taken from the `PartitionFetcher`, and counts against its credit. */
-interface OpenBatch {
-  readonly taken: TakenBatches;
-  readonly end: number;
-  readonly epoch: number;
-  readonly ended: (() => void) | undefined;
-  /** The decompressed size. Each decoded record keeps all these bytes in memory. */
-  readonly bytes: number;
-  /** The unfinished records, plus one until the last record has been decoded. */
-  unfinished: number;
-  /** The records that wait behind another with their key. */
-  waiting: number;
-}
-
-interface Job {
-  readonly message: KafkaMessage;
-  readonly offset: number;
-  readonly key: string | undefined;
-  readonly batch: OpenBatch;
-  failures: number;
-  /** What its slot has added to the credit. */
-  creditBytes: number;
 }
 
 /** A call can still be running after its partition has been revoked. */
 interface Attempt {
-  readonly key: string | undefined;
+  readonly offset: number;
   readonly call: HandlerCall;
   /** The same offset with another topic id or leader epoch is a different record. */
   readonly topicId: Uuid | undefined;
@@ -87,75 +77,10 @@ interface Attempt {
   ended: (() => void) | undefined;
 }
 
-export interface StartPosition {
-  readonly start: FeedStart;
-  /**
-   * An encoded list of the records after `start` that the partition's previous consumer had already
-   * finished.
-   */
-  readonly note?: string;
-  /** The partition's previous worker. Some of its handlers may still be running. */
-  readonly before?: RecordWorker | undefined;
-}
-
-/**
- * A record from a retry topic is held back while its original partition is paused. This is how
- * often such records are checked again.
- */
-const RECHECK_MS = 1000;
-/** An estimate of the memory that a decoded record takes besides its bytes. */
-const RECORD_OVERHEAD_BYTES = 500;
-/**
- * Converts record keys to strings, so that records can be grouped by key. Unlike UTF-8, latin1 maps
- * every byte sequence to a distinct string, so different binary keys never collide.
- */
-const decoder = new TextDecoder('latin1');
-
-export class RecordWorker implements Worker {
-  readonly tp: TopicPartition;
-  isStopped = false;
-  /** What decompressing and decoding have added to the fetched bytes. */
-  private extraBytes = 0;
-  private readonly options: WorkerOptions;
-  private readonly host: RecordHost;
-  private feed: PartitionFetcher;
-  private link: FeedLink | undefined;
-  /**
-   * Tracks which records are finished. Undefined until the first batch arrives, because the start
-   * offset is not known before then.
-   */
-  private records: OffsetTracker | undefined;
-  private readonly order = new KeyOrderedQueue<Job>();
-  /**
-   * The calls to the application's handler, by record offset. When this worker replaces an earlier
-   * one for the same partition, it takes over that worker's unfinished calls.
-   */
-  private readonly attempts: Map<number, Attempt>;
-  /** The highest offset of the calls that were taken over. */
-  private readonly inheritedTo: number;
-  private readonly timers = new Set<Timer>();
-  private dueTimer: Timer | undefined;
-  /**
-   * Records from a retry topic that must wait because their original partition is paused. They are
-   * set aside so that other records can proceed, and are checked again every second.
-   */
-  private deferredJobs: Job[] = [];
-  /** Jobs that have a slot, and whose backoff is over. */
-  private dueRetries: Job[] = [];
-  private usedSlots = 0;
-  private runningCount = 0;
-  /** The records that wait behind their keys, and the batches that they keep in memory. */
-  private waiting = { records: 0, batches: 0, bytes: 0 };
-  /** The batch that is being decompressed. */
-  private opening: TakenBatches | undefined;
-  /** The batch whose records are being decoded. */
-  private reading: { readonly cursor: MessageCursor; readonly batch: OpenBatch } | undefined;
-  private seekTo: FeedStart | undefined;
-  /** The first record that failed while the latest seek was pending. It keeps its count and backoff. */
-  private rewound:
-    | { readonly offset: number; readonly failures: number; readonly delayMs: number }
-    | undefined;
-  private isBackingOff = false;
+/** What a worker leaves to the partition's next one. */
+export interface Handover {
+  /** The last call for each key, if it is running or has ended after its worker stopped. */
+  readonly attempts: Map<KeyId, Attempt>;
   /**
    * True while the whole partition is paused, waiting for handlers that started before the last
    * rebalance.
@@ -163,38 +88,109 @@ export class RecordWorker implements Worker {
    * Normally, only records with the same keys wait for such handlers. The whole partition has to
    * wait if it has one slot, or if this worker does not know which records they are processing.
    */
-  private isHeld = false;
+  isHeld: boolean;
+}
+
+export interface StartPosition {
+  readonly start: FeedStart;
+  /** The metadata that was committed with `start`. */
+  readonly note?: string;
+  /** From the partition's previous worker. Some of its handlers may still be running. */
+  readonly before?: Handover | undefined;
+}
+
+/**
+ * A record from a retry topic is held back while its original partition is paused. This is how
+ * often such records are checked again.
+ */
+const RECHECK_MS = 1000;
+/** If the queues are full and half of them has not been handled in this time, a key is slow. */
+const SLOW_MS = 250;
+/** A failing record up to this size stays in memory, which the limit on the note bounds. */
+const SMALL_RECORD_BYTES = 4096;
+const WARN_EVERY_MS = 60_000;
+
+export class RecordWorker implements Worker {
+  readonly tp: TopicPartition;
+  readonly handover: Handover;
+  isStopped = false;
+  private readonly options: WorkerOptions;
+  private readonly host: RecordHost;
+  /** The limit on the memory of queued records, and separately on that of their batches. */
+  private readonly bytesMax: number;
+  private feed: PartitionFetcher;
+  private link: FeedLink | undefined;
+  /** Undefined until the start offset is known. */
+  private records: OffsetTracker | undefined;
+  private catchUp: CatchUpReader | undefined;
+  private scheduler: KeyScheduler;
+  private readonly timers = new Set<Timer>();
+  private dueTimer: Timer | undefined;
+  private runningCount = 0;
+  /** The size of the records from a retry topic that are held back. */
+  private deferredBytes = 0;
+  /** The decoded batches that unfinished records keep in memory. */
+  private readonly pinned = new Set<OpenBatch>();
+  private pinnedBytes = 0;
+  /** The batch that is being decompressed. */
+  private opening: TakenBatches | undefined;
+  /** The batch whose records are being decoded. */
+  private reading:
+    | {
+        readonly cursor: MessageCursor;
+        readonly taken: TakenBatches;
+        readonly end: number;
+        readonly batch: OpenBatch;
+      }
+    | undefined;
+  /** Set while reading has reached a limit: how much has left the queues since then. */
+  private drainedBytes: number | undefined;
+  private warnedMs = -Infinity;
+  private seekTo: FeedStart | undefined;
+  /** The first record that failed while the latest seek was pending. It keeps its count and backoff. */
+  private rewound:
+    | { readonly offset: number; readonly failures: number; readonly delayMs: number }
+    | undefined;
+  private isBackingOff = false;
   private readonly knowsHandlerCalls: boolean;
 
   constructor(options: WorkerOptions, host: RecordHost, begin: StartPosition) {
     const { start, note, before } = begin;
     this.options = options;
     this.host = host;
-    const isWanted = (offset: number): boolean =>
-      typeof start !== 'object' || offset >= start.offset;
-    this.attempts = new Map([...(before?.attempts ?? [])].filter(([offset]) => isWanted(offset)));
-    this.inheritedTo = [...this.attempts.keys()].reduce((a, b) => Math.max(a, b), -1);
+    this.bytesMax = 2 * options.creditBytes;
+    const isWanted = ([, { isFinished, offset }]: [KeyId, Attempt]): boolean =>
+      isFinished === undefined || (isFinished && redelivers(start, offset));
+    const attempts = new Map([...(before?.attempts ?? [])].filter(isWanted));
+    this.handover = { attempts, isHeld: false };
     this.knowsHandlerCalls = before !== undefined && !before.isHeld && host.slots > 1;
     this.tp = options.tp;
+    this.scheduler = this.newScheduler();
     this.feed = this.openFeed(start);
     if (typeof start === 'object') this.follow(new OffsetTracker(start, note));
+    if (note) host.report.add(this);
   }
 
   get isReady(): boolean {
     if (!this.isOpen || this.options.isPaused()) return false;
-    return this.dueRetries.length > 0 || (this.hasFreeSlot && this.delayMs() <= 0);
+    const kind = this.scheduler.nextKind;
+    return kind !== undefined && this.delayMs(kind) <= 0;
   }
 
   get isWaitingForRetry(): boolean {
-    return this.usedSlots === 0 && this.order.next !== undefined && this.delayMs() > 0;
+    const kind = this.scheduler.nextKind;
+    return this.scheduler.isIdle && kind !== undefined && this.delayMs(kind) > 0;
   }
 
   get heldBytes(): number {
-    return this.feed.heldBytes + this.extraBytes;
+    const { records, reading, feed, catchUp } = this;
+    const queued = records ? records.firstBytes + records.queuedBytes + records.behindBytes : 0;
+    const expanded = reading ? reading.batch.bytes - reading.taken.batches[0]!.bytes.length : 0;
+    return feed.heldBytes + (catchUp?.heldBytes ?? 0) + this.pinnedBytes + queued + expanded;
   }
 
   get calls(): HandlerCall[] {
-    return [...this.attempts.values()].flatMap((one) =>
+    return [...this.handover.attempts.values()].flatMap((one) =>
       one.isFinished === undefined ? one.call : [],
     );
   }
@@ -206,13 +202,18 @@ export class RecordWorker implements Worker {
   get isRewinding(): boolean {
     return (
       this.seekTo !== undefined &&
-      [...this.attempts.keys()].some((offset) => redelivers(this.seekTo, offset))
+      [...this.handover.attempts.values()].some(({ offset }) => redelivers(this.seekTo, offset))
     );
+  }
+
+  waitingKeys(): WaitingKeys | undefined {
+    return this.records?.waitingKeys();
   }
 
   attach(link: FeedLink | undefined): void {
     this.link = link;
     this.feed.attach(link);
+    this.catchUp?.attach(link);
   }
 
   wake(): void {
@@ -229,10 +230,10 @@ export class RecordWorker implements Worker {
    */
   hold(until: Promise<unknown>): void {
     if (this.knowsHandlerCalls) return;
-    this.isHeld = true;
+    this.handover.isHeld = true;
     void until
       .finally(() => {
-        this.isHeld = false;
+        this.handover.isHeld = false;
         this.wake();
       })
       .catch(this.options.onBug);
@@ -247,11 +248,12 @@ export class RecordWorker implements Worker {
       this.rewound = undefined;
     this.seekTo = start;
     abortCalls(this, MOVED);
-    for (const [offset, attempt] of this.attempts) {
+    const { attempts } = this.handover;
+    for (const [id, attempt] of attempts) {
       if (attempt.isFinished === undefined) attempt.isForNothing = true;
-      else this.attempts.delete(offset);
+      else attempts.delete(id);
     }
-    this.forget();
+    this.halt();
     if (this.runningCount === 0) this.moveToSeek();
   }
 
@@ -264,40 +266,48 @@ export class RecordWorker implements Worker {
     // If a seek is pending, treat its target as the processed offset, so that the next consumer of
     // the partition starts there.
     if (typeof this.seekTo === 'object') this.follow(new OffsetTracker(this.seekTo));
-    this.forget();
+    this.halt();
     this.feed.close();
+    this.host.report.remove(this);
   }
 
   async process(): Promise<void> {
-    const job = this.dueRetries.shift() ?? this.takeSlot();
-    const { invoker } = this.host;
-    const { failures } = job;
-    const record = invoker.recordOf(this.tp, job.message, failures);
+    const { scheduler, host, handover } = this;
+    const kind = scheduler.nextKind!;
+    const queue = scheduler.start(kind);
+    const job = queue.jobs[0]!;
+    const { offset, id } = job;
+    const failed = queue.failed?.offset === offset ? queue.failed : this.rewound;
+    const failures = failed?.offset === offset ? failed.failures : 0;
+    const record = host.invoker.recordOf(this.tp, job.message, failures);
     const call = new HandlerCall(record, record.message.offset);
     const attempt: Attempt = {
-      key: job.key,
+      offset,
       call,
       topicId: this.options.positions.topicIdOf(this.tp),
-      epoch: job.batch.epoch,
+      epoch: job.epoch,
       isFinished: undefined,
       ended: undefined,
     };
-    this.attempts.set(job.offset, attempt);
+    handover.attempts.set(id, attempt);
     this.runningCount += 1;
     let setback: Setback | undefined;
+    let result: 'succeeded' | 'moved' | 'failed' = 'succeeded';
     try {
       this.lookAhead();
-      await invoker.invoke(record, this, call);
+      await host.invoker.invoke(record, this, call);
       call.throwIfCutShort();
     } catch (error) {
-      setback = await invoker.failed({ worker: this, call, error, failures, record });
+      setback = await host.invoker.failed({ worker: this, call, error, failures, record });
+      result = setback ? 'failed' : 'moved';
     }
     attempt.isFinished = setback === undefined && attempt.isForNothing !== true;
-    if (!this.isStopped) this.attempts.delete(job.offset);
-    if (setback) this.setBack(job, setback);
-    else this.finish(job);
+    if (!this.isStopped) handover.attempts.delete(id);
+    if (this.isActive) scheduler.end(kind, queue, result);
+    if (setback) this.setBack(queue, setback, failures + 1);
+    else this.finish(queue);
     attempt.ended?.();
-    const committing = this.host.autoCommitIfDue();
+    const committing = host.autoCommitIfDue();
     if (committing !== undefined) await committing;
     this.runningCount -= 1;
     const isIdle = this.runningCount === 0;
@@ -306,77 +316,119 @@ export class RecordWorker implements Worker {
     if (isIdle && !this.isReady) this.options.progressed();
   }
 
+  private get isActive(): boolean {
+    return !this.isStopped && this.seekTo === undefined;
+  }
+
   private get isOpen(): boolean {
-    return !this.isStopped && !this.isHeld && !this.isBackingOff && this.seekTo === undefined;
-  }
-
-  private get hasFreeSlot(): boolean {
-    return this.usedSlots < this.host.slots;
-  }
-
-  private takeSlot(): Job {
-    this.usedSlots += 1;
-    const job = this.order.take()!;
-    if (this.host.extendsCredit) {
-      const { bytes } = job.batch.taken.batches[0]!;
-      job.creditBytes = Math.floor(bytes.length / recordsCountAt(bytes));
-      this.feed.extendCredit(job.creditBytes);
-    }
-    return job;
+    return this.isActive && !this.handover.isHeld && !this.isBackingOff;
   }
 
   /**
    * How long the next record must wait before it is handled. Only a record from a retry topic has
-   * to wait. Returns Infinity if there is no next record, or if the record's original partition is
-   * paused.
+   * to wait. Returns Infinity if the record's original partition is paused.
    */
-  private delayMs(): number {
-    const { next } = this.order;
-    return next === undefined ? Infinity : this.host.invoker.delayMs(this.tp, next.message);
+  private delayMs(kind: CallKind): number {
+    if (kind === 'resumed') return 0;
+    return this.host.invoker.delayMs(this.tp, this.scheduler.peek(kind).jobs[0]!.message);
   }
 
   private lookAhead(): void {
     this.dueTimer?.cancel();
     if (!this.isOpen || this.options.isPaused()) return;
-    this.readMore();
-    while (this.order.next !== undefined && this.delayMs() === Infinity) {
-      this.deferJob(this.order.take()!);
+    for (;;) {
       this.readMore();
+      this.catchUp?.read();
+      const kind = this.scheduler.nextKind;
+      if (kind === undefined || !this.isOpen) return;
+      const delayMs = this.delayMs(kind);
+      if (delayMs <= 0) return;
+      // Only the current keys are sorted by offset, and so by the time at which they are due.
+      if (delayMs === Infinity || kind !== 'current') {
+        this.defer(this.scheduler.remove(kind), Math.min(delayMs, RECHECK_MS));
+        continue;
+      }
+      this.dueTimer = this.options.clock.setTimer(delayMs, () => this.wake());
+      return;
     }
-    const delayMs = this.delayMs();
-    if (delayMs <= 0 || delayMs === Infinity) return;
-    this.dueTimer = this.options.clock.setTimer(delayMs, () => this.wake());
   }
 
-  private deferJob(job: Job): void {
-    this.deferredJobs.push(job);
-    if (this.deferredJobs.length > 1) return;
-    this.after(RECHECK_MS, () => {
-      const jobs = this.deferredJobs;
-      this.deferredJobs = [];
-      for (const one of jobs) this.order.putBack(one);
+  private defer(queue: KeyQueue, delayMs: number): void {
+    const { bytes } = queue.jobs[0]!;
+    this.deferredBytes += bytes;
+    this.after(delayMs, () => {
+      this.deferredBytes -= bytes;
+      this.scheduler.offer(queue);
     });
   }
 
   /** Decodes records until one can start. */
   private readMore(): void {
-    const bytesMax = 2 * this.options.creditBytes;
-    while (this.order.next === undefined && this.hasFreeSlot && this.isOpen) {
-      const { waiting, reading } = this;
-      if (waiting.records * RECORD_OVERHEAD_BYTES >= bytesMax) return;
-      if (reading !== undefined) {
-        this.readNext(reading.cursor, reading.batch);
+    while (this.scheduler.needsRecords && this.isOpen) {
+      if (this.reading !== undefined) {
+        if (this.isAtLimit() && !this.makeRoom()) return;
+        this.readNext();
         continue;
       }
-      // One batch is exempt, or a slow key in a very large batch would stop all other keys.
-      if (this.opening !== undefined || (waiting.batches > 1 && waiting.bytes >= bytesMax)) return;
-      // Take one batch at a time, because each is released once all its records are finished.
+      if (this.opening !== undefined) return;
       const taken = this.feed.take(0);
       if (taken === undefined) return;
       const batch = new KafkaBatch(this.tp, taken, this.options.toBytes);
       if (batch.isCompressed) void this.openCompressed(batch, taken).catch(this.options.onBug);
       else this.open(batch, taken);
     }
+  }
+
+  private isAtLimit(): boolean {
+    const records = this.records!;
+    const isFull = records.queuedBytes + this.deferredBytes >= this.bytesMax;
+    return isFull || !records.hasRoom(this.reading!.end);
+  }
+
+  /**
+   * Forgets the queues of failing keys at once. Those of other keys are forgotten only if they turn
+   * out to be slow, because reading them again costs more than a short wait.
+   */
+  private makeRoom(): boolean {
+    if (this.drainedBytes !== undefined) return false;
+    const records = this.records!;
+    records.position();
+    for (const queue of records.queues()) {
+      if (queue.isFailing && this.reading !== undefined) this.forget(queue, 1);
+    }
+    if (this.reading === undefined) return false;
+    if (!this.isAtLimit()) return true;
+    this.drainedBytes = 0;
+    this.after(SLOW_MS, () => {
+      const isSlow = this.drainedBytes! < this.bytesMax / 2;
+      this.drainedBytes = undefined;
+      const isStalled = this.scheduler.needsRecords && this.reading && this.isAtLimit();
+      if (isSlow && isStalled && !this.options.isPaused()) this.forgetSlowKeys();
+    });
+    return false;
+  }
+
+  private forgetSlowKeys(): void {
+    const records = this.records!;
+    const { end } = this.reading!;
+    const queues = [...records.queues()].filter(({ unread }) => unread === undefined);
+    for (const queue of queues.sort((a, b) => b.bytes - a.bytes)) {
+      if (records.queuedBytes <= this.bytesMax / 2 || this.reading === undefined) break;
+      this.forget(queue, 1);
+    }
+    const nowMs = this.options.clock.monotonic();
+    if (nowMs - this.warnedMs < WARN_EVERY_MS || records.hasRoom(end)) return;
+    this.warnedMs = nowMs;
+    this.host.context.logger.warn(
+      'Too many keys are unfinished for an offset commit; the partition is not read further until some finish',
+      { ...this.tp, offset: records.readTo, waitingKeys: records.waitingKeys()?.keys ?? 0 },
+    );
+  }
+
+  private forget(queue: KeyQueue, keep: 0 | 1): void {
+    const dropped = this.records!.forget(queue, keep);
+    if (dropped.length > 0) this.host.report.add(this);
+    for (const job of dropped) this.release(job.batch);
   }
 
   private async openCompressed(batch: KafkaBatch, taken: TakenBatches): Promise<void> {
@@ -394,145 +446,184 @@ export class RecordWorker implements Worker {
 
   private open(batch: KafkaBatch, taken: TakenBatches): void {
     const { from } = taken.batches[0]!;
-    // `this.records` tracks which records are finished. Discard it if the consumer's position has
-    // been reset to the earliest or latest offset, because it is then outdated.
-    if (!this.options.positions.isFollowing(this.tp, this.records)) this.records = undefined;
+    const { positions } = this.options;
+    const records = this.records ?? this.follow(new OffsetTracker({ offset: from }));
+    // The position may have been reset to the earliest or latest offset.
+    const wasReset = !positions.isFollowing(this.tp, records);
     // A batch that starts before the offset already read means that the partition's log was
     // truncated and now contains different records. Rewind to the truncation point, or to the first
     // unfinished record if that is earlier.
-    if (this.records !== undefined && from < this.records.readTo)
-      return this.seek({ offset: Math.min(from, this.records.progress().offset) });
-    const records = this.records ?? this.follow(new OffsetTracker({ offset: from }));
+    if (from < records.readTo) return this.seek({ offset: Math.min(from, records.position()) });
+    if (wasReset) positions.follow(this.tp, records);
     const end = batch.endOffset;
-    const epoch = batch.leaderEpochBefore(end);
-    const bytes = batch.taken.batches[0]!.bytes.length;
-    records.enter(from, epoch);
+    records.enter(from, batch.leaderEpochBefore(end));
     try {
       const ended = this.host.batchBegins(batch);
-      const open = { taken, end, epoch, ended, bytes, unfinished: 1, waiting: 0 };
-      this.extraBytes += bytes - taken.batches[0]!.bytes.length;
-      this.reading = { cursor: batch.cursor(), batch: open };
+      const open = { bytes: batch.taken.batches[0]!.bytes.length, users: 1, ended };
+      if (this.isActive && this.records === records)
+        this.reading = { cursor: batch.cursor(), taken, end, batch: open };
     } catch (error) {
       this.cannotRead(error);
     }
   }
 
-  private readNext(cursor: MessageCursor, batch: OpenBatch): void {
+  private readNext(): void {
     const records = this.records!;
+    const { cursor, batch } = this.reading!;
     let message: KafkaMessage | undefined;
     try {
       message = cursor.next();
     } catch (error) {
       return this.cannotRead(error);
     }
-    if (message === undefined) {
-      this.reading = undefined;
-      records.leave(batch.end);
-      this.release(batch);
-      // A batch without messages, such as a transaction marker, runs no handler. Commit the
-      // progress now, or the group would show lag.
-      if (cursor.offset < 0) this.options.progressed();
+    if (message === undefined) return this.closeBatch();
+    const { offset, leaderEpoch: epoch } = cursor;
+    if (records.hasDiverged(offset)) return this.seek({ offset: records.start });
+    const id = keyIdOf(message.key, offset);
+    const queue = records.read(offset, id, message.key);
+    if (queue === undefined) return;
+    const job: Job = { id, offset, epoch, bytes: sizeOf(message), message, batch };
+    batch.users += 1;
+    if (this.host.copiesRecords) this.copy(job);
+    this.add(queue, job);
+  }
+
+  private closeBatch(): void {
+    const { feed } = this;
+    const records = this.records!;
+    const { cursor, taken, end, batch } = this.reading!;
+    this.reading = undefined;
+    records.leave(end);
+    const { next } = feed.describe();
+    const start = typeof next === 'object' && records.skip(next.offset, taken.highWatermark);
+    if (start) this.reopenFeed(start);
+    if (batch.users > 1) {
+      this.pinned.add(batch);
+      this.pinnedBytes += batch.bytes;
+    }
+    this.release(batch);
+    feed.putBack(taken, end);
+    // One batch is exempt, so that a very large one is not copied while its records are handled.
+    if (this.pinnedBytes - batch.bytes > this.bytesMax) {
+      for (const { jobs } of records.queues()) for (const job of jobs) this.copy(job);
+    }
+    // A batch without messages, such as a transaction marker, runs no handler. Commit the
+    // progress now, or the group would show lag.
+    if (cursor.offset < 0) this.options.progressed();
+  }
+
+  private copy(job: Job): void {
+    const { batch } = job;
+    if (batch === undefined) return;
+    job.message = copyOf(job.message, this.options.toBytes);
+    job.batch = undefined;
+    this.release(batch);
+  }
+
+  /** A listener of the batch's end event may seek. */
+  private release(batch: OpenBatch | undefined): void {
+    if (batch === undefined || (batch.users -= 1) > 0) return;
+    if (this.pinned.delete(batch)) this.pinnedBytes -= batch.bytes;
+    batch.ended?.();
+  }
+
+  private add(queue: KeyQueue, job: Job): void {
+    this.records!.add(queue, job);
+    if (queue.jobs.length === 1) this.offer(queue);
+  }
+
+  /** Lets the key's first record start, after any call that an earlier worker began for that key. */
+  private offer(queue: KeyQueue): void {
+    const { attempts } = this.handover;
+    const { id, offset, epoch } = queue.jobs[0]!;
+    const earlier = attempts.get(id);
+    if (earlier === undefined || earlier.topicId !== this.options.positions.topicIdOf(this.tp)) {
+      return this.scheduler.offer(queue);
+    }
+    if (earlier.isFinished === undefined) {
+      const { records } = this;
+      earlier.ended = () => {
+        // A seek discards the queue, and then replaces `records`.
+        if (!this.isActive || this.records !== records) return;
+        this.offer(queue);
+        this.wake();
+      };
       return;
     }
-    const { offset } = cursor;
-    if (!records.read(offset)) return;
-    const earlier = this.earlierAttempt(offset, batch);
-    if (earlier?.isFinished === true) {
-      this.attempts.delete(offset);
-      return records.finish(offset);
+    // If an earlier record is repeated, the later ones must be too, or an old value would win.
+    attempts.delete(id);
+    const isDone = earlier.isFinished && earlier.offset === offset && earlier.epoch === epoch;
+    if (isDone) this.finish(queue);
+    else this.scheduler.offer(queue);
+  }
+
+  private finish(queue: KeyQueue): void {
+    // While a seek is pending, ignore records that finish, because they were read before the seek.
+    if (this.seekTo !== undefined) return;
+    const { jobs, bytes } = queue;
+    const { batch } = jobs[0]!;
+    this.records!.finish(queue);
+    if (this.drainedBytes !== undefined && queue.unread === undefined) {
+      this.drainedBytes += bytes - queue.bytes;
     }
-    const key = message.key === null ? undefined : decoder.decode(message.key);
-    if (offset < this.inheritedTo && key !== undefined) this.forgetResults(key);
-    const failures = offset === this.rewound?.offset ? this.rewound.failures : 0;
-    const job: Job = { message, offset, key, batch, failures, creditBytes: 0 };
-    batch.unfinished += 1;
-    if (this.order.waits(job)) this.countWaiting(batch, 1);
-    else if (earlier !== undefined && earlier.isFinished === undefined) this.inherit(job, earlier);
-    else this.order.putBack(job);
-  }
-
-  /** If a record is repeated, the later ones of its key must be too, or an old value would win. */
-  private forgetResults(key: string): void {
-    for (const [offset, attempt] of this.attempts) {
-      if (attempt.key === key && attempt.isFinished === true) this.attempts.delete(offset);
+    if (!this.isStopped) {
+      if (jobs.length > 0) this.offer(queue);
+      if (queue.unread !== undefined) this.catchUp!.refill(queue);
+      if (queue.isWaiting) this.host.report.add(this);
     }
+    this.release(batch);
   }
 
-  private countWaiting(batch: OpenBatch, change: 1 | -1): void {
-    const { waiting } = this;
-    waiting.records += change;
-    batch.waiting += change;
-    this.extraBytes += change * RECORD_OVERHEAD_BYTES;
-    if (batch.waiting !== Math.max(change, 0)) return;
-    waiting.batches += change;
-    waiting.bytes += change * batch.bytes;
+  private setBack(queue: KeyQueue, setback: Setback, failures: number): void {
+    // The record stays unfinished, so whichever consumer next reads this offset handles it.
+    const { seekTo } = this;
+    const { offset, bytes } = queue.jobs[0]!;
+    if (this.isStopped || (seekTo !== undefined && !redelivers(seekTo, offset))) return;
+    if (setback.kind === 'stop') return this.options.failed(setback.error);
+    if (seekTo !== undefined) {
+      if (setback.kind === 'unwanted' || offset > (this.rewound?.offset ?? Infinity)) return;
+      this.rewound = { offset, failures, delayMs: setback.delayMs };
+      return;
+    }
+    if (setback.kind === 'unwanted') return this.scheduler.offer(queue);
+    queue.failed = { offset, failures };
+    queue.isBackingOff = true;
+    this.retryAfter(queue, setback.delayMs, 0);
+    // With one slot, the whole partition waits for the record.
+    if (this.host.slots === 1) return;
+    queue.isFailing = queue.isWaiting = true;
+    this.host.report.add(this);
+    const isTooLarge = bytes > SMALL_RECORD_BYTES && this.records!.firstBytes > this.bytesMax;
+    if (isTooLarge && !queue.hasSlot) this.forget(queue, 0);
+    else if (failures > 1 && queue.unread !== undefined) this.forget(queue, 1);
   }
 
-  /** The call for this record that the partition's previous worker has started, if any. */
-  private earlierAttempt(offset: number, { epoch }: OpenBatch): Attempt | undefined {
-    const attempt = this.attempts.get(offset);
-    if (attempt?.epoch !== epoch) return undefined;
-    return attempt.topicId === this.options.positions.topicIdOf(this.tp) ? attempt : undefined;
+  private retryAfter(queue: KeyQueue, delayMs: number, extra: number): void {
+    this.after(delayMs, () => {
+      if (!queue.hasSlot && extra < this.scheduler.extraBackoffs) {
+        return this.retryAfter(queue, delayMs, extra + 1);
+      }
+      queue.isBackingOff = false;
+      if (queue.jobs.length > 0) this.scheduler.offer(queue);
+      else this.catchUp!.refill(queue);
+    });
   }
 
   private follow(records: OffsetTracker): OffsetTracker {
+    const { options, host, link } = this;
+    const add = this.add.bind(this);
+    const wake = (): void => this.wake();
     this.records = records;
-    this.options.positions.follow(this.tp, records);
+    this.catchUp = new CatchUpReader(
+      { worker: options, context: host.context, records, add, wake },
+      link,
+    );
+    options.positions.follow(this.tp, records);
     return records;
   }
 
-  private finish(job: Job): void {
-    // While a seek is pending, ignore records that finish, because they were read before the seek.
-    if (this.seekTo !== undefined) return;
-    this.records!.finish(job.offset);
-    if (job.creditBytes > 0) this.feed.extendCredit(-job.creditBytes);
-    this.release(job.batch);
-    this.usedSlots -= 1;
-    const next = this.order.finish(job);
-    if (next !== undefined) this.countWaiting(next.batch, -1);
-  }
-
-  /** Uses the result of a call that began before the partition was revoked and assigned again. */
-  private inherit(job: Job, attempt: Attempt): void {
-    const { records } = this;
-    this.usedSlots += 1;
-    attempt.ended = () => {
-      // A seek discards the job, and then replaces `records`.
-      if (this.isStopped || this.seekTo !== undefined || this.records !== records) return;
-      this.attempts.delete(job.offset);
-      if (attempt.isFinished) this.finish(job);
-      else this.dueRetries.push(job);
-      this.wake();
-    };
-  }
-
-  private release(batch: OpenBatch): void {
-    batch.unfinished -= 1;
-    if (batch.unfinished > 0) return;
-    this.extraBytes -= batch.bytes - batch.taken.batches[0]!.bytes.length;
-    // A listener of the end event may seek, which replaces the feed.
-    const { feed } = this;
-    batch.ended?.();
-    feed.putBack(batch.taken, batch.end);
-  }
-
-  private setBack(job: Job, setback: Setback): void {
-    // The record stays unfinished, so whichever consumer next reads this offset handles it.
-    const { seekTo } = this;
-    if (this.isStopped || (seekTo !== undefined && !redelivers(seekTo, job.offset))) return;
-    if (setback.kind === 'stop') return this.options.failed(setback.error);
-    if (seekTo !== undefined) {
-      if (setback.kind === 'unwanted' || job.offset > (this.rewound?.offset ?? Infinity)) return;
-      this.rewound = { offset: job.offset, failures: job.failures + 1, delayMs: setback.delayMs };
-      return;
-    }
-    if (setback.kind === 'unwanted') return void this.dueRetries.push(job);
-    job.failures += 1;
-    this.after(setback.delayMs, () => this.dueRetries.push(job));
-  }
-
   private cannotRead(error: unknown): void {
-    this.isHeld = true;
+    this.handover.isHeld = true;
     this.options.failed(unreadable(error));
   }
 
@@ -545,10 +636,9 @@ export class RecordWorker implements Worker {
     this.timers.add(timer);
   }
 
-  private forget(): void {
-    this.order.clear();
-    this.deferredJobs = [];
-    this.dueRetries = [];
+  private halt(): void {
+    this.scheduler.close();
+    this.catchUp?.close();
     this.reading = undefined;
     this.dueTimer?.cancel();
     for (const timer of this.timers) timer.cancel();
@@ -560,16 +650,29 @@ export class RecordWorker implements Worker {
     this.seekTo = undefined;
     this.opening = undefined;
     this.records = undefined;
-    this.usedSlots = 0;
-    this.waiting = { records: 0, batches: 0, bytes: 0 };
-    this.extraBytes = 0;
+    this.catchUp = undefined;
+    this.scheduler = this.newScheduler();
+    this.pinned.clear();
+    this.pinnedBytes = 0;
+    this.deferredBytes = 0;
+    this.drainedBytes = undefined;
     this.isBackingOff = this.rewound !== undefined;
     if (this.rewound) this.after(this.rewound.delayMs, () => (this.isBackingOff = false));
     if (typeof start === 'object') this.follow(new OffsetTracker(start));
+    this.reopenFeed(start);
+    this.options.progressed();
+  }
+
+  private newScheduler(): KeyScheduler {
+    const { slots, movesRecords, retryLimit } = this.host;
+    const { clock } = this.options;
+    return new KeyScheduler({ slots, movesRecords, retryLimit, clock, wake: () => this.wake() });
+  }
+
+  private reopenFeed(start: FeedStart): void {
     this.feed.close();
     this.feed = this.openFeed(start);
     this.feed.attach(this.link);
-    this.options.progressed();
   }
 
   private openFeed(start: FeedStart): PartitionFetcher {

@@ -58,9 +58,26 @@ export type ClientPayloadsOf<Namespace extends string> = {
   [Type in `${Namespace}.network.request_queue_size`]: RequestQueueSizeEvent['payload'];
 };
 
+/** Flotilla extension: the keys of a partition that have failed or fallen behind. */
+export interface PartitionWaitingKeys {
+  readonly topic: string;
+  readonly partition: number;
+  /** A record without a key counts as a key of its own. */
+  readonly keys: number;
+  /** The timestamp of their oldest unfinished record. */
+  readonly sinceMs: number;
+  /** How many offsets that record is behind the other keys. */
+  readonly offsetsBehind: number;
+}
+
 /** Flotilla extension: the state of a client's connection to the brokers. */
 export type ClientStatus =
-  | { readonly kind: 'connected'; readonly broker: string }
+  | {
+      readonly kind: 'connected';
+      readonly broker: string;
+      /** Set while keys wait in a consumer with `concurrency`. */
+      readonly waitingKeys?: readonly PartitionWaitingKeys[];
+    }
   | { readonly kind: 'disconnected'; readonly reason: string }
   | { readonly kind: 'reconnecting'; readonly attempt: number }
   /** The broker is about to stop. The client moves to another one automatically. */

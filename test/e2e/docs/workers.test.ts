@@ -1,9 +1,13 @@
-// Goal: the program in docs/guides/retries.md behaves as documented. Method: runs it unchanged as a
-// process against a test cluster.
+// Goal: the programs in docs/guides/retries.md and docs/guides/webhooks.md behave as documented.
+// Method: runs each unchanged as a process against a test cluster.
 import { outputFileSync, removeSync } from 'fs-extra/esm';
 import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
+import { text as bodyOf } from 'node:stream/consumers';
 import { expect, it } from 'vitest';
 import { startCluster } from '../../../src/testing/index.ts';
 import { ROOT } from '../../support/built-command.ts';
@@ -31,6 +35,38 @@ it('in the example from the retries guide, a failed order is redelivered after a
       (attempt) => `attempt ${attempt} to charge tea for charges/0/0/${timestamp}\n`,
     );
     await eventually(() => expect(output).toBe(expected.join('')));
+  } finally {
+    program.kill('SIGKILL');
+    removeSync(directory);
+  }
+});
+
+it('in the example from the webhooks guide, a customer that is down waits alone, and catches up in order', async () => {
+  const page = readFileSync(join(ROOT, 'docs/guides/webhooks.md'), 'utf8');
+  const [, name, code] = /```js\n\/\/ (\S+)\n([^]*?)```/.exec(page)!;
+  const received: Record<string, number[]> = { '/hooks/ann': [], '/hooks/bob': [] };
+  let isAnnDown = true;
+  await using server = createServer((request, response) => {
+    void bodyOf(request).then((body) => {
+      if (isAnnDown && request.url === '/hooks/ann') response.statusCode = 503;
+      else received[request.url!]!.push(Number(body));
+      response.end();
+    });
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const directory = await projectDirectory();
+  await using cluster = await startCluster({ topics: { events: 1 } });
+  await using events = cluster.kafka().topic('events');
+  await events.send([1, 2, 3].flatMap((value) => ['ann', 'bob'].map((key) => ({ key, value }))));
+  const local = code!
+    .replace('127.0.0.1:3000', `127.0.0.1:${(server.address() as AddressInfo).port}`)
+    .replace('ws://127.0.0.1:8081', cluster.url);
+  outputFileSync(join(directory, name!), local);
+  const program = spawn(process.execPath, [name!], { cwd: directory, stdio: 'ignore' });
+  try {
+    await eventually(() => expect(received).toEqual({ '/hooks/ann': [], '/hooks/bob': [1, 2, 3] }));
+    isAnnDown = false;
+    await eventually(() => expect(received['/hooks/ann']).toEqual([1, 2, 3]));
   } finally {
     program.kill('SIGKILL');
     removeSync(directory);

@@ -336,17 +336,17 @@ it.each(['run', 'runBatch'] as const)(
 );
 
 it.each([{}, { concurrency: 20 }])(
-  'with %j, only a bounded part of a backlog is decoded',
+  'with %j, a backlog is decoded only until every handler is busy',
   (options) =>
     ClientWorld.run({}, async (world) => {
-      const messages = range(20_000).map((id) => ({ key: 'ann', value: { id } }));
+      const messages = range(20_000).map((id) => ({ key: `k${id % 20}`, value: { id } }));
       await world.kafka().topic(TOPIC).send(messages);
       const next = vi.spyOn(MessageCursor.prototype, 'next');
       onTestFinished(() => next.mockRestore());
       const consumer = ordersOn(world).consumer({ ...GROUP, deadLetters: true, ...options });
       await consumer.run(() => world.pause(5000));
       await world.pause(1000);
-      expect(next.mock.calls.length).toBeLessThanOrEqual(options.concurrency ? 5000 : 1);
+      expect(next.mock.calls.length).toBeLessThanOrEqual(options.concurrency ?? 1);
       expect(next).toHaveBeenCalled();
     }),
 );

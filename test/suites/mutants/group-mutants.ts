@@ -97,8 +97,8 @@ export const GROUP_MUTANTS: Mutants = {
     edits: [
       {
         file: 'client/consumer/offset-tracker.ts',
-        search: 'const offset = this.unfinished.values().next().value ?? this.end;',
-        replace: 'const offset = this.end;',
+        search: 'offset = Math.min(offset, queue.firstOffset);',
+        replace: 'offset = Math.max(offset, queue.firstOffset);',
       },
     ],
     finders: [tests('unit/client/consumer/offset-tracker.test.ts')],

@@ -251,7 +251,7 @@ describeInBoth('concurrent record processing', (classicOnly) => {
     await world.until(() => committed() === 10);
   });
 
-  it('the consumer stays within maxBytesPerPartition while the handler of one record is stuck', async () => {
+  it('a stuck key delays no other key, and catches up in order, even if its records exceed maxBytesPerPartition', async () => {
     await worldWith([]);
     const held = deferred<void>();
     const { seen, eachMessage } = slowly({ slow: held.promise });
@@ -259,14 +259,13 @@ describeInBoth('concurrent record processing', (classicOnly) => {
       { eachMessage, concurrency: 10 },
       { groupId: GROUP, maxBytesPerPartition: 16 * 1024, maxBytes: 16 * 1024 },
     );
-    // The handler is stuck on the key `slow`. Every batch has a record with that key, so no batch
-    // can finish.
     for (let i = 0; i < 400; i += 1) world.broker.produceKeys('t', ['slow', 'a']);
     await world.sim.runFor(60_000);
-    expect(seen.length).toBeGreaterThan(50);
-    expect(seen.length).toBeLessThan(300);
+    const others = seen.length;
     held.resolve();
     await world.until(() => committed() === 800);
+    expect(others).toBe(400);
+    expect(seen.slice(400)).toEqual(Array.from({ length: 400 }, (_, i) => `slow${2 * i}`));
   });
 
   it('records are handed to handlers round-robin across partitions', async () => {

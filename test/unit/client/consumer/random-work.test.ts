@@ -2,12 +2,12 @@
 // tests check that no record is lost, that records with the same key are processed in order, and
 // that no offset commit marks an unfinished record as finished.
 import { afterEach, describe, expect, it } from 'vitest';
-import { OffsetTracker } from '../../../../src/client/consumer/offset-tracker.ts';
 import { isRetryHeader } from '../../../../src/client/consumer/retries/retry-headers.ts';
 import type { Consumer, ConsumerRunConfig } from '../../../../src/client/types.ts';
 import type { GroupRequest } from '../../../../src/api/group/requests.ts';
 import type { SimRandom } from '../../../../src/sim/sim-random.ts';
 import { iterateRecords } from '../../../../src/record/iterate-records.ts';
+import { callsFinished } from '../../../support/commit-notes.ts';
 import { ConsumerWorld, GROUP } from './consumer-world.ts';
 
 const PARTITIONS = 3;
@@ -24,6 +24,7 @@ class Work {
   readonly faults: string[] = [];
   /** The records of each key, in order. */
   readonly keys = new Map<string, string[]>();
+  private readonly keyOf = new Map<string, string | null>();
   private readonly random: SimRandom;
   isCalm = false;
 
@@ -44,6 +45,7 @@ class Work {
     });
     for (const [i, key] of keys.entries()) {
       const record = `${partition}/${log.end + i}`;
+      this.keyOf.set(record, key);
       // Records without a key have no ordering constraint.
       const partitionQueue = key === null ? record : `${partition}/${key}`;
       this.keys.set(partitionQueue, [...(this.keys.get(partitionQueue) ?? []), record]);
@@ -84,10 +86,10 @@ class Work {
     const waiting = handedOver();
     for (const { topic, partition, offset, metadata } of request.offsets) {
       if (topic !== 't') continue;
-      const note = new OffsetTracker({ offset }, metadata);
+      const isFinished = callsFinished(offset, metadata);
       for (let at = 0; at < world.broker.topics.get('t')![partition]!.end; at += 1) {
         const record = `${partition}/${at}`;
-        if (at >= offset && note.read(at)) continue;
+        if (!isFinished(at, this.keyOf.get(record)!)) continue;
         if (this.finished.has(record) || waiting.has(record)) continue;
         this.faults.push(`${record} is committed by ${offset} "${metadata}"`);
       }

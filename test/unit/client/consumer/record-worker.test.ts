@@ -1,5 +1,7 @@
 // Concurrent processing of one partition's records, over a scripted connection.
 import { expect, it } from 'vitest';
+import type { CatchUpContext } from '../../../../src/client/consumer/catch-up-reader.ts';
+import { RetryLimit } from '../../../../src/client/consumer/key-scheduler.ts';
 import { PartitionFetcher } from '../../../../src/client/consumer/partition-fetcher.ts';
 import type { Worker } from '../../../../src/client/consumer/partition-worker.ts';
 import { Positions } from '../../../../src/client/consumer/positions.ts';
@@ -59,7 +61,12 @@ it('a failed record is still retried after a log truncation removes only the rec
     {
       slots: 5,
       autoCommitIfDue: nothing,
-      extendsCredit: false,
+      movesRecords: false,
+      copiesRecords: false,
+      retryLimit: new RetryLimit(),
+      report: { add: nothing, remove: nothing },
+      // No key falls behind here.
+      context: {} as CatchUpContext,
       batchBegins: nothing,
       invoker: {
         delayMs: () => 0,
