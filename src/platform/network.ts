@@ -19,9 +19,6 @@ export interface Listener {
   close(): Promise<void>;
 }
 
-/**
- * The prefix of the `closed` reason when the peer went silent instead of closing the connection.
- */
 export const NO_ANSWER = 'the peer has stopped responding';
 
 /**
@@ -63,6 +60,8 @@ export interface Connection {
   readonly isFor?: ((host: string) => boolean) | undefined;
   /** True for TLS. Node then keeps a buffer as large as the largest write, until the socket closes. */
   readonly isEncrypted?: boolean | undefined;
+  /** True once the connection has ended because the peer stopped responding. */
+  readonly isLost?: boolean | undefined;
   /** While this is above 0, a call of `written` is still to come. */
   readonly bufferedBytes: number;
   /**

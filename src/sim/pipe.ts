@@ -19,7 +19,7 @@ export interface PipeSender {
   /** Called when the other end has consumed a frame. */
   flowed(): void;
   /** Called when data can no longer be delivered, which ends the connection. */
-  lost(reason: string): void;
+  lost(how: 'reset' | 'silent'): void;
 }
 
 export interface PipeReceiver {
@@ -265,7 +265,7 @@ export class Pipe {
     const { timeline, link } = this.world;
     if (!this.world.canRefuse()) return this.tryAgain(head, sender);
     this.clear();
-    timeline.schedule(link.drawDelayUs(0), () => sender.lost('the peer reset the connection'));
+    timeline.schedule(link.drawDelayUs(0), () => sender.lost('reset'));
   }
 
   private deliver({ chunks, checksum, reason, isPart }: Item, receiver: PipeReceiver): void {
@@ -280,6 +280,6 @@ export class Pipe {
     const { timeline, giveUpAfterUs } = this.world;
     if (timeline.nowUs - head.sentAtUs < giveUpAfterUs) return this.wake(RETRY_US);
     this.clear();
-    sender.lost('the peer has stopped responding');
+    sender.lost('silent');
   }
 }

@@ -1,4 +1,9 @@
-import type { Address, Connection, ConnectionHandlers } from '../platform/network.ts';
+import {
+  NO_ANSWER,
+  type Address,
+  type Connection,
+  type ConnectionHandlers,
+} from '../platform/network.ts';
 import type { Lifetime } from './lifetime.ts';
 import type { Pipe, PipeReceiver, PipeSender } from './pipe.ts';
 import type { SimRandom } from './sim-random.ts';
@@ -23,6 +28,7 @@ export class SimConnection implements Connection, PipeSender, PipeReceiver {
   readonly node: string;
   /** When this end last sent or received a frame. */
   activeAtUs: number;
+  isLost = false;
   private handlers: ConnectionHandlers | undefined;
   private isPaused = false;
   private wantsDrained = false;
@@ -144,9 +150,11 @@ export class SimConnection implements Connection, PipeSender, PipeReceiver {
    * connection or stopped responding. This can also happen after this end has closed, in which case
    * its last frames are lost.
    */
-  lost(reason: string): void {
+  lost(how: 'reset' | 'silent'): void {
     this.options.incoming.abandon();
-    this.ended(reason);
+    if (this.closeReason !== undefined) return;
+    this.isLost = how === 'silent';
+    this.drop(this.isLost ? NO_ANSWER : 'the peer reset the connection');
   }
 
   flowed(): void {

@@ -66,6 +66,7 @@ export class TcpConnection implements Connection {
   /** False while large frames on other connections use all of the shared frame memory. */
   private hasFrameBudget = true;
   /** Why the connection was closed, or undefined while it is open. */
+  isLost = false;
   private closeReason: string | undefined;
   private errorReason: string | undefined;
   private hasPeerClosed = false;
@@ -102,7 +103,10 @@ export class TcpConnection implements Connection {
         received: (piece) => this.received(piece),
       });
     socket.on('end', () => this.peerClosed());
-    socket.on('error', (error) => (this.errorReason = reasonOf(error)));
+    socket.on('error', (error: NodeJS.ErrnoException) => {
+      this.isLost = error.code === 'ETIMEDOUT';
+      this.errorReason = reasonOf(error);
+    });
     socket.on('close', () => {
       if (!this.hasPeerClosed) this.ended(this.errorReason ?? 'the connection is lost');
     });

@@ -82,7 +82,7 @@ export class WsConnection implements Connection {
   private isCorked = false;
   private isCongested = false;
   private isClosing = false;
-  private isLost = false;
+  isLost = false;
   private handlers: ConnectionHandlers | undefined;
   protected readonly written = (): void => this.afterWrite();
   private frameBytesMax = Infinity;

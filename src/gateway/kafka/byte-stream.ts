@@ -85,6 +85,10 @@ export class ByteStream implements SessionConnection {
     return this.messages.isEncrypted;
   }
 
+  get isLost(): boolean | undefined {
+    return this.messages.isLost;
+  }
+
   get bufferedBytes(): number {
     return this.messages.bufferedBytes;
   }

@@ -38,7 +38,7 @@ import type { ByteBudget } from '../memory/byte-budget.ts';
 import { CLOSE } from '../../protocol/websocket-close-codes.ts';
 import { SendQueue } from '../memory/send-queue.ts';
 import type { RejectionLog } from '../access/rejection-log.ts';
-import { connectionEndOf, type ConnectionEnd } from '../classify-disconnect-reason.ts';
+import type { ConnectionEnd } from '../../api/group/requests.ts';
 import type { SessionConnection } from '../session-connection-type.ts';
 import type { SharedFetches } from '../reading/shared-fetches.ts';
 import type { PendingLogins } from '../access/pending-logins.ts';
@@ -325,7 +325,7 @@ export class KafkaSession implements ConnectionHandlers {
     if (this.state === 'ended') return this.sendQueue.stop();
     this.modules.logger.debug('kafka-client-gone', { reason, remote: this.connection.remote });
     try {
-      this.leave(connectionEndOf(reason));
+      this.leave(this.connection.isLost ? 'silent' : 'closed');
     } finally {
       this.notifyEnded();
       this.sendQueue.stop();

@@ -74,7 +74,7 @@ import type { PendingLogins } from '../access/pending-logins.ts';
 import { ByteRateThrottle, type ThrottledSession } from './byte-rate-throttle.ts';
 import { Subscriptions, type SubscriptionSession } from './subscriptions.ts';
 import { Watches, type WatchingSession } from './watches.ts';
-import { connectionEndOf, type ConnectionEnd } from '../classify-disconnect-reason.ts';
+import type { ConnectionEnd } from '../../api/group/requests.ts';
 import type { SessionConnection } from '../session-connection-type.ts';
 
 export interface SessionModules {
@@ -308,7 +308,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
     this.sendQueue.stop();
     if (this.state === 'ended') return;
     this.modules.logger.debug('client-gone', { reason, remote: this.connection.remote });
-    this.leave(connectionEndOf(reason));
+    this.leave(this.connection.isLost ? 'silent' : 'closed');
   }
 
   /** Tells the client that the broker is stopping, and closes the connection once all its requests are answered. */
