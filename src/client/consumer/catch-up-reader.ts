@@ -87,8 +87,8 @@ export class CatchUpReader {
       if (turn === undefined) return;
       const taken = turn.feed.take(0);
       if (taken === undefined) {
-        if (turn.gapEnd > turn.position) this.advance(turn, turn.gapEnd, new Set());
-        else if (!this.leaveLogEnd(turn)) return;
+        if (turn.gapEnd <= turn.position) return;
+        this.advance(turn, turn.gapEnd, new Set());
         continue;
       }
       const batch = new KafkaBatch(worker.tp, taken, worker.toBytes);
@@ -248,16 +248,6 @@ export class CatchUpReader {
       this.wanted.add(queue);
     }
     this.endTurn();
-  }
-
-  /** After a restore, the log can end before a key's last offset. Other keys must not wait for it. */
-  private leaveLogEnd({ feed, position }: Turn): boolean {
-    if (!feed.isAtEnd || this.stillWanted().every((one) => one.unread!.from >= position)) {
-      return false;
-    }
-    this.endTurn();
-    this.turns = 0;
-    return true;
   }
 
   private stillWanted(): KeyQueue[] {

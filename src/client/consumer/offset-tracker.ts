@@ -103,6 +103,11 @@ export class OffsetTracker {
     this.epoch = epoch;
   }
 
+  /** True if the note describes a longer log, as it can after a restore. */
+  isBeyond(highWatermark: number): boolean {
+    return this.note !== undefined && this.note.end > highWatermark;
+  }
+
   /** True if this record of the current batch is not the one that the note describes. */
   hasDiverged(offset: number): boolean {
     const { note } = this;
@@ -148,11 +153,11 @@ export class OffsetTracker {
 
   /**
    * Skips the records that the note calls finished, and returns where to read on. Returns undefined
-   * if that is not beyond `fetchedTo`, or if the log is too short for the note.
+   * if that is not beyond `fetchedTo`.
    */
-  skip(fetchedTo: number, highWatermark: number): { offset: number; lastEpoch?: Term } | undefined {
+  skip(fetchedTo: number): { offset: number; lastEpoch?: Term } | undefined {
     const { note, epochs } = this;
-    if (note === undefined || note.isLegacy || note.end > highWatermark) return undefined;
+    if (note === undefined || note.isLegacy) return undefined;
     const offset = this.listed.at(-1)?.offset ?? note.end;
     if (offset <= fetchedTo) return undefined;
     epochs.push({ start: this.readTo, epoch: undefined });

@@ -454,6 +454,9 @@ export class RecordWorker implements Worker {
     // truncated and now contains different records. Rewind to the truncation point, or to the first
     // unfinished record if that is earlier.
     if (from < records.readTo) return this.seek({ offset: Math.min(from, records.position()) });
+    if (!wasReset && records.isBeyond(taken.highWatermark)) {
+      return this.seek({ offset: records.start });
+    }
     if (wasReset) positions.follow(this.tp, records);
     const end = batch.endOffset;
     records.enter(from, batch.leaderEpochBefore(end));
@@ -495,7 +498,7 @@ export class RecordWorker implements Worker {
     this.reading = undefined;
     records.leave(end);
     const { next } = feed.describe();
-    const start = typeof next === 'object' && records.skip(next.offset, taken.highWatermark);
+    const start = typeof next === 'object' && records.skip(next.offset);
     if (start) this.reopenFeed(start);
     if (batch.users > 1) {
       this.pinned.add(batch);

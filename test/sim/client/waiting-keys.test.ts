@@ -255,6 +255,7 @@ test.each(['running', 'stopped'])(
 
 test('a commit that describes a longer log, as after a restore, skips no record', () =>
   withService(async (service) => {
+    await (await service.start()).stop();
     await service.write(range(1000).map((at) => (at === 0 ? 'rare' : 'busy')));
     const unfinished = ['rare', 'busy'].map((key, offset) => ({
       offset,
@@ -266,6 +267,8 @@ test('a commit that describes a longer log, as after a restore, skips no record'
     const request = { groupId: 'g', generationId: -1, memberId: '', offsets };
     await service.world.cluster.broker(1).group({ kind: 'commit-offsets', ...request });
     await service.start();
+    await service.expectHandled(1000, 2000);
+    await service.write(['new']);
     await service.expectRecovery();
   }));
 

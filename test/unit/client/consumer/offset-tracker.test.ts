@@ -83,10 +83,10 @@ it('the commit has no leader epoch if the record before its offset was skipped',
   for (const offset of [101, 102, 104]) first.finish(open.get(offset)!);
   const records = new OffsetTracker({ offset: START, lastEpoch: 6 }, first.progress().metadata);
   records.finish(read(records, ['a']).get(100)!);
-  expect(records.skip(101, 104)).toBeUndefined();
-  expect(records.skip(101, 105)).toEqual({ offset: 103 });
+  expect(records.skip(103)).toBeUndefined();
+  expect(records.skip(101)).toEqual({ offset: 103 });
   expect(records.progress()).not.toHaveProperty('leaderEpoch');
   records.finish(read(records, ['c']).get(103)!);
-  expect(records.skip(104, 105)).toEqual({ offset: 105, lastEpoch: 7 });
+  expect(records.skip(104)).toEqual({ offset: 105, lastEpoch: 7 });
   expect(records.progress()).toEqual({ offset: 105, leaderEpoch: 7, metadata: '' });
 });
