@@ -84,8 +84,7 @@ export interface ProducerConfig {
    */
   idempotent?: boolean;
   /**
-   * Enables `transaction()`. Use the same id after a restart, and a different id for each producer
-   * that runs concurrently.
+   * Enables `transaction()`. Each running producer needs its own id.
    */
   transactionalId?: string;
   /**

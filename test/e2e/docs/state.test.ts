@@ -29,8 +29,8 @@ afterAll(async () => {
   removeSync(directory);
 });
 
-const start = (name: string, ...args: string[]): Program =>
-  new Program([process.execPath, join(directory, name), ...args], join(directory, 'log'));
+const start = (name: string): Program =>
+  new Program([process.execPath, join(directory, name)], join(directory, 'log'));
 
 async function outputOf(name: string): Promise<string[]> {
   const lines: string[] = [];
@@ -54,13 +54,13 @@ it('the count per minute is exact although members join and are killed', async (
     }
   };
   const expectExact = () => expect.poll(() => Object.fromEntries(table)).toEqual(expected);
-  await using first = start('count.mjs', 'a');
+  await using first = start('count.mjs');
   await view();
   await expectExact();
-  await using _second = start('count.mjs', 'b');
+  await using _second = start('count.mjs');
   for (let round = 0; round < 3; round += 1) await view();
   await first.kill();
-  await using _again = start('count.mjs', 'a');
+  await using _again = start('count.mjs');
   await view();
   await expectExact();
 });

@@ -1,4 +1,5 @@
-// Goal: the exactly-once programs of the guides keep their counts, whenever all brokers die.
+// Goal: the exactly-once programs of the guides keep their counts, whenever all brokers die, and
+// go on soon after an instance has crashed.
 // Method: runs the programs from the pages against simulated brokers, which lose power before or
 // after one request of a transaction, and return after the delivery timeout.
 import { readFileSync } from 'node:fs';
@@ -26,11 +27,13 @@ import {
 const RECORDS = 4;
 const OUTAGE_MS = 180_000;
 
-function guide(page: string, name: string): (kafka: Kafka) => Promise<void> {
+function guide(page: string, name: string): (kafka: Kafka, instance?: string) => Promise<void> {
   const blocks = codeBlocks(readFileSync(join(ROOT, page), 'utf8'));
   const { code } = blocks.find((block) => block.code.startsWith(`// ${name}`))!;
   const body = code.replaceAll(/^(?:import|const kafka =).*$/gm, '');
-  return compileFunction(`return (async () => {${body}})();`, ['kafka']) as never;
+  const run = compileFunction(`return (async () => {${body}})();`, ['kafka', 'crypto']);
+  // A random ID would pick a random coordinator, and the seed would not repeat the run.
+  return (kafka, instance = 'a') => run(kafka, { randomUUID: () => instance }) as Promise<void>;
 }
 
 async function copyEachMessage(kafka: Kafka): Promise<void> {
@@ -48,7 +51,7 @@ async function copyEachMessage(kafka: Kafka): Promise<void> {
 }
 
 const lengthOf = (values: unknown[]): unknown => values.length;
-const PROGRAMS = [
+const GUIDES = [
   {
     group: 'invoices',
     from: 'sales',
@@ -63,6 +66,9 @@ const PROGRAMS = [
     run: guide('docs/guides/state.md', 'count.mjs'),
     countOf: (values: unknown[]) => values.at(-1),
   },
+];
+const PROGRAMS = [
+  ...GUIDES,
   { group: 'copy', from: 'from', to: 'to', run: copyEachMessage, countOf: lengthOf },
 ];
 const STEPS = ['produce', 'commit-offsets', 'end'].flatMap((kind) => [
@@ -109,6 +115,49 @@ describe.each(PROGRAMS)('the program of group $group', ({ group, from, to, run, 
       },
       { settings: { 'log.retention.ms': -1 } },
     ),
+  );
+});
+
+describe.each(GUIDES)('the program of group $group', ({ group, from, to, run, countOf }) => {
+  it.each(['commit-offsets', 'end'])(
+    'goes on within 13 seconds if an instance crashes before its %s request and gets a new name',
+    (kind) =>
+      withTopics(
+        async (world) => {
+          const { simulation, kafka } = world;
+          for (const name of [from, to]) {
+            await anyBroker(world).createTopic({ name, partitionCount: 2, replicationFactor: 3 });
+          }
+          const start = (host: string) => void run(clientIn(world, { host }), host);
+          start('a');
+          start('b');
+          await pause(simulation, 20_000);
+          const values: unknown[] = [];
+          void (async () => {
+            for await (const { value } of kafka.topic(to).read()) values.push(value);
+          })().catch(() => undefined);
+
+          let crashedAtMs: number | undefined;
+          let commits = 0;
+          world.interceptor = (request, pass) => {
+            const claim = 'transaction' in request ? request.transaction : request;
+            const id = claim && 'transactionalId' in claim ? claim.transactionalId : undefined;
+            if (crashedAtMs !== undefined && request.kind === 'end') commits += 1;
+            if (crashedAtMs !== undefined || request.kind !== kind || !id) return pass();
+            crashedAtMs = simulation.now;
+            simulation.killNode(id.slice(`${group}-`.length));
+            start('c');
+            return new Promise(() => undefined);
+          };
+          const record = { key: 'home', value: 1, timestamp: '1000' };
+          await kafka.topic(from).send(Array.from({ length: 100 }, () => record));
+          await until(world, () => countOf(values) === 100);
+          expect(simulation.now - crashedAtMs!).toBeLessThan(13_000);
+          await pause(simulation, 30_000);
+          expect([countOf(values), commits]).toEqual([100, 1]);
+        },
+        { settings: { 'log.retention.ms': -1 } },
+      ),
   );
 });
 

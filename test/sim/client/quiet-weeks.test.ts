@@ -41,6 +41,7 @@ function start(cluster: SimulatedCluster, page: string, name: string, lines: str
     kafka: cluster.kafka(),
     sleep: (ms: number) => cluster.sleep(ms),
     console: { log },
+    crypto: { randomUUID: () => 'a' },
     process: { on: () => undefined, argv: [], env: {} },
     globalThis: {},
     document: { createElement: () => ({}), querySelector: () => ({ append: log }) },
@@ -129,7 +130,7 @@ async function producerIn(cluster: SimulatedCluster) {
 const BILL = { topic: 'bills', messages: [{ value: '1' }] };
 const BILLING = { brokers: 1, seed: 1, topics: { bills: 1 } };
 
-// `advance` jumps twice, so the renewal that the first jump starts times out at the second.
+// `advance` jumps twice, so the renewal that the first jump starts is in flight at the second.
 it.each([1, 2, 3])(
   'an idle producer keeps its transactional id, and the one that it replaced stays fenced (seed %i)',
   (seed) =>
