@@ -6,7 +6,7 @@ import { collectName, collectSetting } from './option-value-parsers.ts';
 import { CliError } from './cli-error.ts';
 import type { ReadingOptions } from './output-options.ts';
 import type { Column } from './output/table.ts';
-import { durationMsOf } from '../model/duration.ts';
+import { withoutUnit } from '../model/config-units.ts';
 
 export interface ConfigOptions extends ReadingOptions {
   readonly set?: Readonly<Record<string, string>>;
@@ -41,27 +41,17 @@ export function changesOf({ set = {}, unset = [] }: ConfigOptions): Record<strin
 /** Converts `7d` and `10GiB` to the plain numbers that brokers take. */
 export function withoutUnits(configs: Readonly<Record<string, string>>): Record<string, string> {
   return Object.fromEntries(
-    Object.entries(configs).map(([name, text]) => [name, withoutUnit(name, text)]),
+    Object.entries(configs).map(([name, text]) => [
+      name,
+      withoutUnit(name, text) ?? rejectUnit(name, text),
+    ]),
   );
 }
 
-function withoutUnit(name: string, text: string): string {
-  const [, count, unit] = /^(\d+(?:\.\d+)?) ?([a-z]+)$/i.exec(text.trim()) ?? [];
+function rejectUnit(name: string, text: string): never {
   const isDuration = name.endsWith('.ms');
-  if (unit === undefined || !(isDuration || name.endsWith('.bytes'))) return text;
-  const value = isDuration ? durationMsOf(`${count}${unit}`) : bytesOf(Number(count), unit);
-  if (value !== undefined) return String(Math.round(value));
-  const units = isDuration ? 'ms, s, m, h or d' : 'KiB, MiB, GiB or TiB';
   throw new CliError(
     `${name} is "${text}", which is not a valid ${isDuration ? 'duration' : 'size'}.`,
-    `use a number with ${units}.`,
+    `use a number with ${isDuration ? 'ms, s, m, h or d' : 'KiB, MiB, GiB or TiB'}.`,
   );
-}
-
-/** `G` and `GiB` are binary, as in the other commands, and `GB` is decimal. */
-function bytesOf(count: number, unit: string): number | undefined {
-  const [, prefix, suffix] = /^(b$|[kmgt])(ib|b|)$/.exec(unit.toLowerCase()) ?? [];
-  return prefix === undefined
-    ? undefined
-    : count * (suffix === 'b' ? 1000 : 1024) ** 'bkmgt'.indexOf(prefix);
 }

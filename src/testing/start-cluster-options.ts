@@ -1,4 +1,5 @@
 /** Checks the options of startCluster and adds the defaults. */
+import { withoutUnit } from '../model/config-units.ts';
 import { resolveBrokerConfig } from '../config/broker-config.ts';
 import type { BrokerConfig } from '../config/resolved-config.ts';
 import type { SettingName } from '../config/settings.ts';
@@ -188,6 +189,14 @@ export function topicsOf(options: Pick<ClusterOptions, 'brokers' | 'topics'>): T
         `Topic "${name}" cannot have ${replicationFactor} replicas, because the cluster has ${brokers} ${brokers === 1 ? 'broker' : 'brokers'}; lower replicationFactor or raise brokers.`,
       );
     }
-    return { name, partitionCount: partitions, replicationFactor, configs };
+    const plain = Object.entries<unknown>(configs).map(
+      ([config, text]) => [config, withoutUnit(config, String(text)) ?? String(text)] as const,
+    );
+    return {
+      name,
+      partitionCount: partitions,
+      replicationFactor,
+      configs: Object.fromEntries(plain),
+    };
   });
 }

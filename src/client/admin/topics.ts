@@ -41,6 +41,16 @@ export async function createTopics(
   const names = topics.map(({ topic }) => topic);
   checkNames('topic', names);
   const requests = topics.map((topic) => toRequest(topic, validateOnly));
+  return createRequested(cluster, requests, waitForLeaders && !validateOnly, timeoutMs);
+}
+
+/** For the client's own topics too, so that the light build needs no code for an admin's arguments. */
+export async function createRequested(
+  cluster: Cluster,
+  requests: readonly CreateTopicRequest[],
+  waitsForLeaders: boolean,
+  timeoutMs = TIMEOUT_MS,
+): Promise<boolean> {
   const errors: KafkaJSCreateTopicError[] = [];
   for (const one of requests) {
     try {
@@ -55,7 +65,8 @@ export async function createTopics(
     const sentences = errors.map(({ message }) => message).join(' ');
     throw new KafkaJSAggregateError(`Topic creation errors: ${sentences}`, errors);
   }
-  if (waitForLeaders && !validateOnly) await awaitLeaders(cluster, names, timeoutMs);
+  const names = requests.map(({ name }) => name);
+  if (waitsForLeaders) await awaitLeaders(cluster, names, timeoutMs);
   return true;
 }
 

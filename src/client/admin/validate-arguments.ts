@@ -2,6 +2,7 @@
  * Validates the application's arguments before a request is sent. Each mistake produces a
  * one-sentence error.
  */
+import { withoutUnit } from '../../model/config-units.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 import { wholeNumber } from '../parse-numbers.ts';
 
@@ -23,11 +24,7 @@ export function checkNames(what: string, names: unknown): asserts names is strin
   throw new KafkaJSNonRetriableError(`A ${what} is listed twice.`);
 }
 
-/**
- * Converts config entries to a record keyed by name. A null value means the default, as if the
- * entry were omitted.
- */
-/** A null value asks for the default. */
+/** Converts config entries to a record keyed by name. A null value asks for the default. */
 export function configsOf(topic: string, entries: unknown): Record<string, string | null> {
   if (!Array.isArray(entries)) {
     throw new KafkaJSNonRetriableError(`The configEntries of ${topic} must be an array.`);
@@ -41,7 +38,8 @@ export function configsOf(topic: string, entries: unknown): Record<string, strin
         `The value of ${name} is of type ${typeof value}; it must be a string.`,
       );
     }
-    configs[name] = value;
+    // The broker rejects a value with an unknown unit.
+    configs[name] = value && (withoutUnit(name, value) ?? value);
   }
   return configs;
 }

@@ -6,7 +6,7 @@ import { deadLetterTopicConfigs } from '../../model/dead-letter-topic.ts';
 import type { GroupConfigEntry } from '../../model/group-configs.ts';
 import { largestBatchOf } from '../admin/largest-batch.ts';
 import { changeGroupConfigs, groupEntries } from '../admin/group-configs.ts';
-import { createTopics } from '../admin/topics.ts';
+import { createRequested } from '../admin/topics.ts';
 import { KafkaJSNonRetriableError, KafkaJSNumberOfRetriesExceeded } from '../errors.ts';
 import type { MemberContext } from './context.ts';
 import { reasonOf } from '../../model/problem.ts';
@@ -63,11 +63,7 @@ async function setUpDeadLetters(
 
 async function createTopic({ cluster, topics }: MemberContext, topic: string): Promise<void> {
   const configs = deadLetterTopicConfigs(await largestBatchOf(cluster, topics));
-  const configEntries = Object.entries(configs).map(([name, value]) => ({ name, value }));
-  await createTopics(cluster, {
-    topics: [{ topic, numPartitions: 1, configEntries }],
-    waitForLeaders: false,
-  });
+  await createRequested(cluster, [{ name: topic, partitionCount: 1, configs }], false);
 }
 
 /**

@@ -2,7 +2,7 @@
 import { sizeConfigFor } from '../../../model/dead-letter-topic.ts';
 import { retryDelayOf, retryTopicOf } from '../../../model/retry-topic.ts';
 import { largestBatchOf } from '../../admin/largest-batch.ts';
-import { createTopics, listTopics } from '../../admin/topics.ts';
+import { createRequested, listTopics } from '../../admin/topics.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { KafkaJSNonRetriableError } from '../../errors.ts';
 import { ReadableDelays } from './readable-delays.ts';
@@ -119,8 +119,7 @@ async function create(
   const retention = delayMs === undefined ? APPEND_ONLY : NO_RETENTION;
   const configs = { ...retention, ...sizeConfigFor(bytesMax) };
   try {
-    const configEntries = Object.entries(configs).map(([name, value]) => ({ name, value }));
-    await createTopics(cluster, { topics: [{ topic, configEntries }] });
+    await createRequested(cluster, [{ name: topic, configs }], true);
   } catch (error) {
     const { message, retriable, type } = error as Error & { retriable?: boolean; type?: string };
     if (retriable === true) throw error;
