@@ -46,7 +46,7 @@ export class LatestByKey<Value> {
     this.found.delete(key);
   }
 
-  keys(): IterableIterator<string> {
+  keys(): MapIterator<string> {
     return this.found.keys();
   }
 

@@ -107,7 +107,7 @@ export class TopicTable<Value = Bytes> implements Table<Value> {
     return this.get(key) !== undefined;
   }
 
-  keys(): IterableIterator<string> {
+  keys(): MapIterator<string> {
     return this.current().keys();
   }
 
@@ -115,7 +115,7 @@ export class TopicTable<Value = Bytes> implements Table<Value> {
     for (const [, value] of this.entries()) yield value;
   }
 
-  entries(): IterableIterator<[string, Value]> {
+  entries(): MapIterator<[string, Value]> {
     return this.current().entries();
   }
 

@@ -91,9 +91,9 @@ export interface Table<Value = Bytes>
   readonly size: number;
   get(key: BytesLike): Value | undefined;
   has(key: BytesLike): boolean;
-  keys(): IterableIterator<string>;
-  values(): IterableIterator<Value>;
-  entries(): IterableIterator<[key: string, value: Value]>;
+  keys(): MapIterator<string>;
+  values(): MapIterator<Value>;
+  entries(): MapIterator<[key: string, value: Value]>;
   /**
    * Yields every change from now on, and every key when the table has loaded. A slow reader gets only the newest value of a key, not the
    * intermediate ones. The iteration ends when the table is closed. If the table fails, the

@@ -71,6 +71,9 @@ export function declarations(kafka: Kafka): void {
   const compacted = kafka.topic('orders', { schema: valibotOrder, tombstones: true });
   expectTypeOf(compacted).toEqualTypeOf<Topic<Read | null, Sent | null>>();
   expectTypeOf([...compacted.table().values()]).toEqualTypeOf<Read[]>();
+  expectTypeOf(compacted.table().keys().toArray()).toEqualTypeOf<string[]>();
+  expectTypeOf(compacted.table().values().take(1).toArray()).toEqualTypeOf<Read[]>();
+  expectTypeOf(compacted.table().entries().toArray()).toEqualTypeOf<[string, Read][]>();
 
   const text = { encode: (value: string) => value, decode: String };
   expectTypeOf(kafka.topic('lines', { codec: text })).toEqualTypeOf<Topic<string>>();
