@@ -21,4 +21,9 @@ export interface Clock {
    * the other brokers are being asked. Wait for it before stamping a record.
    */
   checkJump?(): Promise<void> | undefined;
+  /**
+   * Set on a test's clock, which can jump. This one leaves the jumps out, and is for waiting for a
+   * broker, which had no chance to respond during a jump.
+   */
+  readonly withoutJumps?: Clock;
 }

@@ -12,6 +12,8 @@ import {
 import { Kafka } from '../client/node/kafka.ts';
 import type { KafkaConfig } from '../client/types/config.ts';
 import type { Clock } from '../platform/clock.ts';
+import { sleep } from '../platform/timers.ts';
+import { clientClock } from './client-clock.ts';
 import { clusterClock, type ClusterClock } from './cluster-clock.ts';
 import { millisecondsOf, type Duration } from './parse-duration.ts';
 import { rejectUnknownOptions } from './reject-unknown-options.ts';
@@ -103,6 +105,9 @@ const WAIT_MS_MAX = 10_000;
  * than the default of `offsets.retention.check.interval.ms`.
  */
 const EXPIRY_CHECK_MS = 601_000;
+/** In several steps, because each lets the event loop turn, however slow the machine is. */
+const SETTLE_STEPS = 10;
+const SETTLE_STEP_MS = 2;
 
 export abstract class ClusterControls {
   /**
@@ -115,6 +120,7 @@ export abstract class ClusterControls {
   private readonly view: View;
   private readonly waitingClock: Clock;
   private readonly connections = new Set<FlotillaConnection>();
+  private jumpedMs = 0;
 
   /** @internal */
   constructor({ slots, links, waitingClock, clock }: ControlsModules) {
@@ -141,7 +147,9 @@ export abstract class ClusterControls {
    */
   kafka(config: Partial<KafkaConfig> = {}): Kafka {
     this.assertAlive();
-    return new Kafka({ brokers: this.urls, ...this.clientEnvironment(), ...config });
+    const environment = this.clientEnvironment();
+    const clock = clientClock(environment.clock!, () => this.jumpedMs);
+    return new Kafka({ brokers: this.urls, ...environment, clock, ...config });
   }
 
   /** Opens a low-level WebSocket protocol connection. It is closed when the cluster ends. */
@@ -225,13 +233,28 @@ export abstract class ClusterControls {
    */
   async advance(duration: Duration): Promise<void> {
     this.assertAlive();
-    const ms = millisecondsOf(duration);
+    const totalMs = Math.ceil(millisecondsOf(duration));
+    const startMs = this.waitingClock.monotonic();
+    // In whole milliseconds, because records take their timestamps from the clock.
+    const leftMs = (): number =>
+      Math.max(totalMs - Math.floor(this.waitingClock.monotonic() - startMs), 0);
+    // Let requests reach the brokers first. A job that has just finished would otherwise lose its
+    // lock while its result is on the way, and run again.
+    for (let step = 0; step < SETTLE_STEPS && leftMs() >= SETTLE_STEP_MS; step += 1) {
+      await sleep(this.waitingClock, SETTLE_STEP_MS);
+    }
+    const ms = leftMs();
     const lastMs = Math.min(ms, EXPIRY_CHECK_MS);
     // Advance the clock in two steps, so that each broker checks for expired offsets twice. The
     // first check after a large clock jump only logs a warning. The second check deletes the
     // offsets.
-    if (ms > lastMs) await this.passTime(ms - lastMs);
-    await this.passTime(lastMs);
+    if (ms > lastMs) await this.jump(ms - lastMs);
+    await this.jump(lastMs);
+  }
+
+  private jump(ms: number): Promise<void> {
+    this.jumpedMs += ms;
+    return this.passTime(ms);
   }
 
   /**

@@ -144,7 +144,7 @@ export class Dialer {
     const giveUp = (): void => round.abort();
     if (signal.aborted) giveUp();
     const unlisten = listenForAbort(signal, giveUp);
-    const { clock } = platform;
+    const clock = platform.clock.withoutJumps ?? platform.clock;
     const { roundMs } = this;
     const timeOut = (reason: string): void =>
       round.abort(new BrokerError('NETWORK_EXCEPTION', reason));

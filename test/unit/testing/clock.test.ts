@@ -1,6 +1,7 @@
 // Goal: the application under test can use the test cluster's clock. Method: an application sends a
 // delayed reminder, both in a `startCluster` cluster and in a `simulate` cluster.
 import { afterEach, expect, it, vi } from 'vitest';
+import { logLevel } from '../../../src/client/index.ts';
 import { simulate, startCluster, type ClusterClock } from '../../../src/testing/index.ts';
 
 /** Uses injectable time functions, as a testable application would. */
@@ -52,6 +53,35 @@ it('the clock of a simulate() cluster advances, and its timers fire, while the t
     expect(sent[0]! - startMs).toBeGreaterThanOrEqual(DAY_MS);
   });
 });
+
+it.each([1, 3])(
+  '`advance` neither repeats a finished job nor makes its worker warn (%i brokers)',
+  (brokers) =>
+    simulate({ brokers, seed: 1, topics: { jobs: 1 } }, async (cluster) => {
+      const warnings: string[] = [];
+      const kafka = cluster.kafka({
+        logLevel: logLevel.WARN,
+        logCreator:
+          () =>
+          ({ log }) =>
+            void warnings.push(log.message),
+      });
+      const jobs = kafka.topic<number>('jobs');
+      const done: number[] = [];
+      let finished = Promise.withResolvers<void>();
+      await jobs.worker({ groupId: 'workers' }).run(({ value }) => {
+        done.push(value);
+        finished.resolve();
+      });
+      for (const value of [0, 1, 2]) {
+        finished = Promise.withResolvers<void>();
+        await Promise.all([jobs.send({ value }), finished.promise]);
+        await cluster.advance('1d');
+        await cluster.sleep('20s');
+      }
+      expect({ done, warnings }).toEqual({ done: [0, 1, 2], warnings: [] });
+    }),
+);
 
 it("brokers and clients keep running under Vitest's fake timers", async () => {
   await using cluster = await startCluster({ topics: { orders: 1 } });
