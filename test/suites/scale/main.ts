@@ -11,6 +11,7 @@ import { showConsole } from './console.ts';
 import { showDeploys } from './deploys.ts';
 import { showDisconnects } from './disconnects.ts';
 import { showExactlyOnce } from './exactly-once/show.ts';
+import { showFailingKeys } from './failing-keys.ts';
 import { showGroup } from './group.ts';
 import { showIdleConnections } from './idle-connections.ts';
 import { showIdleConsumers } from './idle-consumers.ts';
@@ -70,6 +71,7 @@ const ITEMS: Readonly<Record<string, Item>> = {
   unauthenticated: showUnauthenticated,
   disconnects: showDisconnects,
   group: showGroup,
+  'failing-keys': showFailingKeys,
   'large-group': showLargeGroup,
   'large-cluster': showLargeCluster,
   'rolling-restart': showRollingRestart,
