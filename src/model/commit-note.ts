@@ -87,8 +87,13 @@ export function encodeCommitNote({ offset, end, epoch, sinceMs, unfinished }: Co
 
 /** Returns undefined for any other metadata, and for a note that was written for another offset. */
 export function decodeCommitNote(offset: number, metadata: string): CommitNote | undefined {
+  return decodeCurrentNote(offset, metadata) ?? decodeLegacy(offset, metadata);
+}
+
+/** Leaves out the note of 0.13.0, in which a few bytes can stand for a million entries. */
+export function decodeCurrentNote(offset: number, metadata: string): CommitNote | undefined {
   const [, from, epoch, span, since, entries] = NOTE.exec(metadata) ?? [];
-  if (entries === undefined) return decodeLegacy(offset, metadata);
+  if (entries === undefined) return undefined;
   const end = offset + Number(span);
   if (Number(from) !== offset || !Number.isSafeInteger(end)) return undefined;
   const unfinished: Unfinished[] = [];

@@ -1,4 +1,5 @@
 import { DAY_MS } from '../../base/format-units.ts';
+import type { WaitingKeys } from '../../model/commit-note.ts';
 
 /** One observation about a group, and what to do about it. */
 export interface Finding {
@@ -24,6 +25,17 @@ export interface Finding {
   readonly memberId?: string;
   /** The partitions concerned, such as `topic/0`. */
   readonly partitions?: readonly string[];
+  /** Set for the kind `waiting-keys`. */
+  readonly waitingKeys?: WaitingKeys & { readonly oldest: readonly NamedKey[] };
+}
+
+/** A waiting key that the caller may read, and the offset at which it waits. */
+export interface NamedKey {
+  readonly topic: string;
+  readonly partition: number;
+  readonly offset: number;
+  /** Decoded as UTF-8, and cut short if it is long. It may contain any character. */
+  readonly key: string;
 }
 
 /**

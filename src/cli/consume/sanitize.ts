@@ -5,6 +5,7 @@
  */
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import { jsonLineOf } from '../../record/json-line.ts';
+import { escapeUpperControls } from '../output/table.ts';
 import {
   type ConsumedRecord,
   writeJsonLine,
@@ -32,13 +33,7 @@ function writeHarmlessJson(
   from: TopicPartition,
   record: ConsumedRecord,
 ): void {
-  // Escape the control characters U+007F to U+009F here, because JSON escapes only those below
-  // U+0020.
-  const line = jsonLineOf(from, record).replace(
-    /[\u007f-\u009f]/g,
-    (control) => `\\u00${control.charCodeAt(0).toString(16)}`,
-  );
-  writeText(out, `${line}\n`);
+  writeText(out, `${escapeUpperControls(jsonLineOf(from, record))}\n`);
 }
 
 function harmless(record: ConsumedRecord): ConsumedRecord {

@@ -35,7 +35,7 @@ const CHECKED_MAX = 100;
  */
 const STUCK: ReadonlySet<string> = new Set([
   ...['dead-letters-blocked', 'delivery-blocked', 'locks-taken', 'records-fail', 'records-held'],
-  ...['members-idle', 'keeps-partitions', 'handler-busy'],
+  ...['members-idle', 'keeps-partitions', 'handler-busy', 'waiting-keys'],
 ]);
 
 /** A coordinator measures only so many groups for one request, and the rest for the next ones. */

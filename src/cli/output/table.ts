@@ -54,5 +54,13 @@ function renderLine(cells: readonly string[], widths: readonly number[]): string
 }
 
 export function renderJson(value: unknown): string {
-  return `${JSON.stringify(value, null, 2)}\n`;
+  return `${escapeUpperControls(JSON.stringify(value, null, 2))}\n`;
+}
+
+/** JSON escapes only the control characters below U+0020, but terminals act on these too. */
+export function escapeUpperControls(json: string): string {
+  return json.replaceAll(
+    /[\u007f-\u009f]/g,
+    (control) => `\\u00${control.charCodeAt(0).toString(16)}`,
+  );
 }

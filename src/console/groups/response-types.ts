@@ -5,6 +5,7 @@ import type { MemberProgress } from '../../api/views/group-rebalance-progress.ts
 import type { LagTrend } from '../../api/group/lag-trend.ts';
 import type { ConsumerDetails, GroupType } from '../../api/group/requests.ts';
 import type { OffsetRange, RecordState } from '../../api/share/requests.ts';
+import type { WaitingKeys } from '../../model/commit-note.ts';
 
 export interface GroupView {
   readonly groupId: string;
@@ -47,6 +48,7 @@ export interface PartitionRow {
   readonly trend: LagTrend | null;
   readonly unreadSinceMs: number | null;
   readonly memberId: string | null;
+  readonly waitingKeys?: WaitingKeys;
   /** Samples of [time, lag]. */
   readonly lags: readonly (readonly [number, number])[];
   /**

@@ -3,7 +3,7 @@ import type { Finding } from '../../api/views/group-diagnostic-finding.ts';
 import { Command } from '../components/copyable-cli-command.tsx';
 import { now } from '../components/time.tsx';
 import { UserText } from '../components/untrusted-text.tsx';
-import type { ExplanationView } from './response-types.ts';
+import { nameOf, type ExplanationView } from './response-types.ts';
 import { withLocalTimes } from './local-times.ts';
 
 const SIGNS: Readonly<Record<Finding['level'], readonly [sign: string, name: string]>> = {
@@ -39,7 +39,7 @@ function keyOf({ kind, memberId, partitions }: Finding): string {
 }
 
 function FindingText({ finding }: { readonly finding: Finding }) {
-  const { level, text, next, command } = finding;
+  const { level, text, next, command, waitingKeys } = finding;
   return (
     <>
       <Sign level={level} />
@@ -47,6 +47,15 @@ function FindingText({ finding }: { readonly finding: Finding }) {
         <p>
           <UserText text={withLocalTimes(text, now.peek())} />
         </p>
+        {waitingKeys?.oldest.map((one, at) => (
+          <p key={at}>
+            Key{' '}
+            <code>
+              <UserText text={one.key} />
+            </code>{' '}
+            waits at offset {one.offset} of {nameOf(one)}.
+          </p>
+        ))}
         {next && (
           <p class="next">
             <UserText text={next} />

@@ -25,9 +25,22 @@ import { withDeadLetters } from '../../api/views/dead-letter-count.ts';
 import { DeadLetters } from '../groups/dead-letters.tsx';
 import { useGroupLetters, type GroupLetters } from '../groups/use-group-letters.ts';
 
-const PARTITIONS: readonly Column<PartitionRow>[] = [
-  ...partitionColumns('Committed'),
-  { title: 'Member', value: ({ memberId }) => memberId, isExtra: true, weight: 2 },
+const MEMBER: Column<PartitionRow> = {
+  title: 'Member',
+  value: ({ memberId }) => memberId,
+  isExtra: true,
+  weight: 2,
+};
+const PARTITIONS = [...partitionColumns('Committed'), MEMBER];
+/** The graph makes room, because the lag only rises while keys wait. */
+const WITH_WAITING_KEYS = [
+  ...partitionColumns('Committed', {
+    title: 'Waiting keys',
+    value: ({ waitingKeys }) => waitingKeys?.keys ?? 0,
+    isNumber: true,
+    weight: 1.3,
+  }).filter(({ title }) => title !== 'Recent lag'),
+  MEMBER,
 ];
 
 const PROGRESS: Readonly<Record<MemberProgress, readonly [word: string, tone: Tone, why: string]>> =
@@ -198,7 +211,7 @@ function Details({ group }: { readonly group: GroupView }) {
           label="Lag"
           noun="partition"
           rows={partitions}
-          columns={PARTITIONS}
+          columns={partitions.some((one) => one.waitingKeys) ? WITH_WAITING_KEYS : PARTITIONS}
           keyOf={nameOf}
           empty={<Empty>The group has not committed any offsets yet.</Empty>}
         />

@@ -65,7 +65,7 @@ function membersOf({ group, signs }: GroupView) {
 
 function showPartition(one: PartitionView) {
   const { topic, partition, offset, leaderEpoch, metadata, start, end, lag } = one;
-  const { trend, unreadSinceMs, committedAtMs, memberId, samples, heldAt } = one;
+  const { trend, unreadSinceMs, committedAtMs, memberId, samples, heldAt, waiting } = one;
   return {
     topic,
     partition,
@@ -79,6 +79,13 @@ function showPartition(one: PartitionView) {
     committedAtMs,
     memberId,
     ...(heldAt === undefined ? {} : { heldAt }),
+    ...(waiting && {
+      waitingKeys: {
+        keys: waiting.keys,
+        sinceMs: waiting.sinceMs,
+        offsetsBehind: waiting.offsetsBehind,
+      },
+    }),
     logStartOffset: start,
     ...one.delivery,
     lags: samples.map((sample) => [sample.atMs, sample.lag]),

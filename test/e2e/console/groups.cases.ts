@@ -7,6 +7,7 @@ import {
   type FlotillaConnection,
 } from '../../../src/client/connection/node-connection.ts';
 import type { BrokerApi } from '../../../src/api/broker-api.ts';
+import { encodeCommitNote } from '../../../src/model/commit-note.ts';
 import { startCluster, type TestCluster } from '../../../src/testing/index.ts';
 import { CuttingProxy } from '../../support/cutting-proxy.ts';
 import { joinRequest, persistently } from '../../support/group-member.ts';
@@ -21,8 +22,9 @@ async function commit(
   groupId: string,
   offset: number,
   topic = 'orders',
+  metadata = '',
 ): Promise<void> {
-  const offsets = [{ topic, partition: 0, offset, metadata: '' }];
+  const offsets = [{ topic, partition: 0, offset, metadata }];
   const member = { groupId, generationId: -1, memberId: '' };
   // The group's coordinator may still be loading.
   await persistently(() => broker.group({ kind: 'commit-offsets', ...member, offsets }), sleep);
@@ -52,7 +54,7 @@ export const cases: ConsoleCases = (rig) => {
   beforeAll(async () => {
     cluster = await startCluster({
       brokers: 1,
-      topics: { orders: 1, old: 1 },
+      topics: { orders: 1, old: 1, hooks: 1 },
       config: {
         'console.writes': true,
         'group.min.session.timeout.ms': 100,
@@ -80,6 +82,22 @@ export const cases: ConsoleCases = (rig) => {
       .getByRole('heading', { level: 1, name: /^<img src=x onerror=alert\(1\)>U\+202E$/ })
       .waitFor();
     await page.getByText(/is not consuming: .*2 records are waiting/).waitFor();
+    await rig().check(page);
+  });
+
+  it('the group page counts the waiting keys, and shows them as text', async () => {
+    await using kafka = cluster.kafka();
+    await kafka
+      .topic('hooks')
+      .send([MARKUP, 'at 14:03:12Z', 'ann'].map((key) => ({ key, value: 1 })));
+    const unfinished = [0, 1].map((offset) => ({ offset, isWaiting: true }));
+    const note = { offset: 0, end: 3, epoch: 1, sinceMs: Date.now() - 7_200_000, unfinished };
+    await commit(client, 'hooks', 0, 'hooks', encodeCommitNote(note));
+    const page = await open('hooks');
+    await page.getByText(/2 keys wait on hooks\/0, .* 3 offsets behind/).waitFor();
+    await page.getByText('Key <img src=x onerror=alert(1)>U+202E waits at offset 0').waitFor();
+    await page.getByText('Key at 14:03:12Z waits at offset 1 of hooks/0.').waitFor();
+    await page.getByRole('columnheader', { name: 'Waiting keys' }).waitFor();
     await rig().check(page);
   });
 

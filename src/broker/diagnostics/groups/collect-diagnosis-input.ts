@@ -15,8 +15,9 @@ import { explainGroup } from './explain-group.ts';
 import { waitsForTransaction } from './explain-blocking-transactions.ts';
 import type { GroupFacts } from './group-diagnosis-input.ts';
 import { viewGroup, type GroupViewApi, type GroupView } from './group-view.ts';
+import { lookUpWaitingKeys, withWaitingKeys } from './waiting-keys.ts';
 
-type ExplanationApi = GroupViewApi & Pick<BrokerApi, 'describeTopics' | 'transaction'>;
+type ExplanationApi = GroupViewApi & Pick<BrokerApi, 'describeTopics' | 'fetch' | 'transaction'>;
 
 /** Diagnoses why a group is not consuming. Returns undefined if the group does not exist. */
 export async function explanationOf(
@@ -38,13 +39,14 @@ async function factsOf(
   const { groupId } = view.group;
   const topics = [...new Set(view.signs?.members.flatMap((member) => member.topics))];
   const offsetsPartition = await ifAllowed(offsetsPartitionOf(broker, groupId), undefined);
-  const [history, moves, quotas, described, coordinators, transactions] = await Promise.all([
+  const [history, moves, quotas, described, coordinators, transactions, keys] = await Promise.all([
     ifAllowed(groupHistory(broker, groupId), NO_HISTORY),
     ifAllowed(broker.ask(listMoves, {}), []),
     ifAllowed(broker.ask(listQuotas, {}), []),
     topics.length === 0 ? [] : ifAllowed(broker.describeTopics(topics), []),
     ifAllowed(coordinatorsOf(broker, offsetsPartition), []),
     transactionsBefore(broker, view),
+    lookUpWaitingKeys(broker, withWaitingKeys(view.partitions)),
   ]);
   const unknownTopics = described
     .filter(({ error }) => error?.name === 'UNKNOWN_TOPIC_OR_PARTITION')
@@ -61,6 +63,7 @@ async function factsOf(
     unknownTopics,
     coordinators,
     transactions,
+    ...keys,
     offsetsPartition,
     // If the coordinator did not respond, the last event in the group's history is the only source
     // for the cluster's current time.

@@ -12,6 +12,7 @@ import { explainMembers } from './explain-members.ts';
 import { explainPartitions, explainQuota } from './explain-partitions.ts';
 import { explainQueue, healthyQueue } from './explain-share-group.ts';
 import { explainTransactions } from './explain-blocking-transactions.ts';
+import { areOthersBehind, explainWaitingKeys } from './explain-waiting-keys.ts';
 import {
   clockTime,
   showPartitions,
@@ -65,7 +66,7 @@ function explainConsumers(facts: GroupFacts): Finding[] {
     ...growingLag(facts),
   ];
   if (!hasMembers && !lost.some(({ level }) => level === 'problem')) findings.push(noMembers(view));
-  return findings;
+  return [...findings, ...explainWaitingKeys(facts)];
 }
 
 function lagOf({ partitions }: Pick<GroupView, 'partitions'>): number {
@@ -246,9 +247,10 @@ function unreadRetries(view: GroupView): Finding[] {
 
 /** Reports a group that is consuming, but not fast enough. */
 function growingLag(facts: GroupFacts): Finding[] {
-  const growing = facts.view.partitions.filter(
-    (one) => one.trend === 'growing' && one.heldAt === undefined && !isUnreadRetry(facts.view, one),
-  );
+  const growing = facts.view.partitions.filter((one) => {
+    if (one.waiting !== undefined && !areOthersBehind(one, facts)) return false;
+    return one.trend === 'growing' && one.heldAt === undefined && !isUnreadRetry(facts.view, one);
+  });
   if (growing.length === 0) return [];
   const lag = lagOf({ partitions: growing });
   const names = growing.map(showTopicPartition);

@@ -166,6 +166,7 @@ function explainStalledMember(member: Present, nowMs: number): Finding | undefin
   const { who, joinedAtMs = 0, heardAtMs, reads } = member;
   const standing = reads.filter((one) => {
     if (one.lag === undefined || one.lag === 0 || waitsForTransaction(one)) return false;
+    if (one.waiting !== undefined) return false;
     // Without commits there are no new samples, so the trend can be that of long ago.
     const hasMoved = one.trend === 'draining' || one.trend === 'keeping-up';
     const patienceMs = hasMoved && !isFailingOn(member, one) ? TREND_WINDOW_MS : STUCK_MS;

@@ -3,8 +3,9 @@ import type { BrokerEvent, Leadership } from '../../../api/views/history.ts';
 import type { ExplainContext } from './explain-partitions.ts';
 import type { TransactionFacts } from './explain-blocking-transactions.ts';
 import type { GroupView } from './group-view.ts';
+import type { WaitingKeyFacts } from './waiting-keys.ts';
 
-export interface GroupFacts extends ExplainContext, TransactionFacts {
+export interface GroupFacts extends ExplainContext, TransactionFacts, WaitingKeyFacts {
   readonly nowMs: number;
   readonly view: GroupView;
   /** The events in the group's history, oldest first. */

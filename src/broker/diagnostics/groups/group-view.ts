@@ -33,6 +33,7 @@ import {
   sharesOf,
   type DeliveryView,
 } from './describe-share-group.ts';
+import { waitingIn, type WaitingView } from './waiting-keys.ts';
 import { itemError } from '../../../api/group/item-error.ts';
 
 export interface GroupView {
@@ -68,6 +69,8 @@ export interface PartitionView extends CommittedOffset {
   readonly heldAt?: number;
   /** In a retry topic, the records that are not due yet, and when the first one is. Not in `lag`. */
   readonly retries?: WaitingRetries;
+  /** Set if the commit stays behind because keys wait. `lag` then includes finished records. */
+  readonly waiting?: WaitingView;
   readonly trend: LagTrend | undefined;
   readonly samples: readonly LagSample[];
   readonly memberId: string | undefined;
@@ -278,7 +281,17 @@ function measure(
     group.state !== (group.members.length === 0 ? 'Empty' : 'Stable') ||
     (nowMs !== undefined && nowMs - (committedAtMs ?? 0) < COMMITS_SHOW_READER_MS);
   const trend = isRead ? trendOf(samples) : 'unread';
-  return { ...position, ...ends, lag, samples, committedAtMs, trend, unreadSinceMs: undefined };
+  const one: PartitionView = {
+    ...position,
+    ...ends,
+    lag,
+    samples,
+    committedAtMs,
+    trend,
+    unreadSinceMs: undefined,
+  };
+  const waiting = waitingIn(position);
+  return waiting === undefined ? one : { ...one, waiting };
 }
 
 /**
