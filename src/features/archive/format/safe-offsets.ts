@@ -1,6 +1,7 @@
 /** The group offsets that a restore or a recovery may take from the catalogs without skipping records. */
 import type { FinishedRanges } from '../../../api/share/requests.ts';
 import type { Topic } from '../../../metadata/entities.ts';
+import { decodeCommitNote } from '../../../model/commit-note.ts';
 import { showTopicPartition, type TopicPartition } from '../../../model/topic-partition.ts';
 import type { Catalog, GroupOffsets } from './catalog.ts';
 import type { Head } from './partition-manifest.ts';
@@ -48,9 +49,8 @@ export function planGroups(
       // catalog has none. But if the group was later rewound to a lower offset, use the offset from
       // the newest catalog.
       const before = earlier.get(keyOf(latest));
-      const { offset = start, metadata = '' } = before ?? {};
-      const chosen = latest.offset <= offset ? latest : { offset, metadata };
-      const clamped = { offset: clamp(chosen.offset), newest: clamp(latest.offset) };
+      const offset = Math.min(latest.offset, before?.offset ?? start);
+      const clamped = { offset: clamp(offset), newest: clamp(latest.offset) };
       const limit = keyLimit === undefined ? {} : { keyLimit };
       const finished = before ? finishedInBoth(before, latest).map(clamp) : [];
       const skipped = finished.length === 0 ? {} : { finished };
@@ -58,7 +58,7 @@ export function planGroups(
         {
           topic: topic.name,
           partition,
-          metadata: chosen.metadata,
+          metadata: metadataAt(offset, before, latest, end),
           ...clamped,
           ...limit,
           ...skipped,
@@ -70,6 +70,21 @@ export function planGroups(
 }
 
 type ArchivedOffset = GroupOffsets['offsets'][number];
+
+/**
+ * A consumer's commit note calls later records finished. So it is taken only from the older
+ * catalog, whose outputs are archived, and only if new records cannot get the offsets in it.
+ */
+function metadataAt(
+  offset: number,
+  older: ArchivedOffset | undefined,
+  newer: ArchivedOffset,
+  logEnd: number,
+): string {
+  if (newer.offset === offset && !decodeCommitNote(offset, newer.metadata)) return newer.metadata;
+  if (older?.offset !== offset) return '';
+  return (decodeCommitNote(offset, older.metadata)?.end ?? 0) > logEnd ? '' : older.metadata;
+}
 
 /**
  * The ranges after the lower start offset that are finished in both catalogs. A job that only the
