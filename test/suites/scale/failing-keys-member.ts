@@ -31,6 +31,8 @@ export interface Result {
   readonly ms: number;
   /** Leaves out the time that it takes to join the group. */
   readonly handlingMs: number;
+  /** The process's CPU time, which tells more work from waiting. */
+  readonly cpuMs: number;
   readonly receivedBytes: number;
   readonly failedCalls: number;
   /** The live memory after each tenth of the records. */
@@ -101,7 +103,9 @@ for await (const line of createInterface({ input: process.stdin })) {
   const reached = reach(command);
   await (running ??= consumer.run(({ value }) => deliver(value.customer, value.number)));
   const samples = await Promise.race([reached, consumer.closed.then(() => [])]);
+  const { user, system } = process.cpuUsage();
   const result: Result = {
+    cpuMs: (user + system) / 1000,
     ms: performance.now() - startedMs,
     handlingMs: performance.now() - Math.max(firstCallMs!, startedMs),
     receivedBytes: sockets.reduce((sum, { bytesRead }) => sum + bytesRead, 0),

@@ -56,7 +56,7 @@ export async function showFailingKeys(tell: (line: string) => void): Promise<str
   for (let round = 0; round < ROUNDS; round += 1) {
     for (const state of ['up', 'down'] as const) {
       await using member = start(`${state}-${round}`);
-      const { handlingMs, failedCalls } = await ask(member, {
+      const { handlingMs, failedCalls, cpuMs } = await ask(member, {
         ...others,
         isDown: state === 'down',
       });
@@ -64,7 +64,9 @@ export async function showFailingKeys(tell: (line: string) => void): Promise<str
         ((CUSTOMERS - CUSTOMERS / ONE_IN) * RECORDS_EACH * 1000) / handlingMs,
       );
       rates[state].push(rate);
-      tell(`${state}: ${showCount(rate)} records/s, ${showCount(failedCalls)} failed calls`);
+      tell(
+        `${state}: ${showCount(rate)} records/s, ${showCount(failedCalls)} failed calls, ${showSeconds(cpuMs)} of CPU`,
+      );
     }
   }
 
