@@ -102,7 +102,7 @@ async function testStable({ path, value }: Field, read: () => unknown): Promise<
     last = next;
   }
   throw new InvalidValue(
-    'The schema gives it another value on every read. Set it in the value, or make it a default without a transform.',
+    'The schema gives it another value on every read. Send the field that it comes from, or compute it outside the schema.',
     path,
   );
 }

@@ -146,6 +146,15 @@ it.each<[string, z.ZodType, TopicCodec?]>([
   expect(String(await send(given))).toBe(JSON.stringify(given));
 });
 
+it('the rejection of a renamed default asks for the field that it comes from', async () => {
+  const schema = z
+    .object({ event_id: id, n: z.number() })
+    .transform(({ event_id, n }) => ({ eventId: event_id, n }));
+  const { send } = topicWith(schema);
+  await expect(send({ n: 1 })).rejects.toThrow(/field eventId: .*Send the field that it comes from/);
+  expect(String(await send({ n: 1, event_id: 'a' }))).toBe('{"n":1,"event_id":"a"}');
+});
+
 it('a time that a transform derives from the value is accepted', async () => {
   const schema = z.object({ ms: z.number() }).transform(({ ms }) => ({ ms, at: new Date(ms) }));
   const value = { ms: Date.now() };
