@@ -30,6 +30,8 @@ export type ErrorReason =
   /** A broker whose metadata may be out of date has rejected a password. */
   | 'stale-password'
   | 'broker-removed'
+  /** A schedule request has overtaken an earlier one with its key. */
+  | 'out-of-order'
   // Why a connection could not be opened. The subject is its URL.
   | 'broker-waiting'
   | 'upgrade-refused'

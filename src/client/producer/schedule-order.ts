@@ -3,7 +3,9 @@
  *
  * A `schedule` call sends a request only while each earlier one has ended or has its last request
  * in flight. Calls with one request are therefore pipelined, and their retries are sent in order too.
+ * A record names the last unfinished request with its key, so that it fails if that one has failed.
  * A cancellation affects only its ids, so it runs strictly between the other calls with those ids.
+ * So does a call that changes an id's key, because a retry of the earlier one would replace it.
  *
  * The producer's backlog limits the number of calls, and its delivery timeout ends every wait.
  */
@@ -12,18 +14,33 @@ import { listenForAbort } from '../../base/abort-signal-listeners.ts';
 /** Calls `send` when the earlier calls allow it. */
 export type Turn = <T>(isLast: boolean, send: () => Promise<T>) => Promise<T>;
 
+/** A schedule request. Its id is empty once it has ended. */
+export interface Request {
+  id: string;
+  attempt?: Promise<unknown>;
+}
+
 interface Call {
   isLastInFlight: boolean;
   wake?: () => void;
 }
 
-/** Resolve once all calls, or all cancellations, with an id have ended. */
+/** The hash of each id's key. A call waits for the earlier ones unless these are equal; NaN never is. */
+type Keys = ReadonlyMap<string, number | null>;
+
+/** The calls with an id so far. */
 interface Users {
+  /** Those of the last call. */
+  readonly keys: Keys;
+  /** Resolves once all have ended. */
   readonly all: Promise<unknown>;
-  readonly cancellations: Promise<unknown>;
+  /** Resolves once the last call could begin. */
+  readonly begun: Promise<unknown>;
 }
 
 export class ScheduleOrder {
+  /** The last unfinished request with each key, by the key's hash. */
+  readonly lastByKey = new Map<number | null, Request>();
   /** The `schedule` calls that have not ended, by number. */
   private readonly calls = new Map<number, Call>();
   private readonly byId = new Map<string, Users>();
@@ -36,11 +53,13 @@ export class ScheduleOrder {
     signal: AbortSignal,
     work: (turn: Turn) => Promise<T>,
   ): Promise<T> {
-    return this.withIds(ids, true, signal, () => work((_, send) => send()));
+    return this.withIds(new Map(ids.map((id) => [id, NaN])), signal, () =>
+      work((_, send) => send()),
+    );
   }
 
   async schedule(
-    ids: readonly string[],
+    keys: Keys,
     signal: AbortSignal,
     work: (turn: Turn) => Promise<void>,
   ): Promise<void> {
@@ -69,7 +88,7 @@ export class ScheduleOrder {
       }
     };
     try {
-      await this.withIds(ids, false, signal, () => work(turn));
+      await this.withIds(keys, signal, () => work(turn));
     } finally {
       unlisten();
       leave();
@@ -82,24 +101,23 @@ export class ScheduleOrder {
     this.calls.get(this.first)?.wake?.();
   }
 
-  private async withIds<T>(
-    ids: readonly string[],
-    isCancel: boolean,
-    signal: AbortSignal,
-    work: () => Promise<T>,
-  ): Promise<T> {
-    if (ids.length === 0) return work();
+  private async withIds<T>(keys: Keys, signal: AbortSignal, work: () => Promise<T>): Promise<T> {
+    if (keys.size === 0) return work();
+    const ids = [...keys.keys()];
     const { byId } = this;
     const earlier = [...new Set(ids.map((id) => byId.get(id)))].filter((one) => one !== undefined);
     const before = Promise.all(earlier.map((one) => one.all));
-    const begun = isCancel ? before : Promise.all(earlier.map((one) => one.cancellations));
+    const mayFollow = ids.every(
+      (id) => !byId.has(id) || byId.get(id)!.keys.get(id) === keys.get(id),
+    );
+    const begun = mayFollow ? Promise.all(earlier.map((one) => one.begun)) : before;
     const ended = Promise.withResolvers<void>();
     const all = ended.promise
       .then(() => before)
       .then(() => {
         for (const id of ids) if (byId.get(id) === users) byId.delete(id);
       });
-    const users: Users = { all, cancellations: isCancel ? all : begun.then(() => undefined) };
+    const users: Users = { keys, all, begun: begun.then(() => undefined) };
     for (const id of ids) byId.set(id, users);
     const unlisten = listenForAbort(signal, ended.resolve);
     try {

@@ -5,14 +5,16 @@
 import { listenForAbort } from '../../base/abort-signal-listeners.ts';
 import { guarded } from '../../protocol/client-frame.ts';
 import { flotilla } from '../../protocol/generated/cluster.js';
+import { murmur2 } from '../../record/murmur2.ts';
 import { idForKey } from '../../record/schedule-placement.ts';
 import type { Cluster } from '../cluster/cluster.ts';
+import type { FlotillaConnection } from '../connection/open-connection.ts';
 import { wholeNumber } from '../parse-numbers.ts';
 import { retryIfThrottled } from '../quota-retry.ts';
 import type { PartitionMetadata } from '../types/producer.ts';
 import type { Partitioner } from './partitioners.ts';
 import type { CancelCall, ScheduleCall } from './schedule-arguments.ts';
-import { ScheduleOrder, type Turn } from './schedule-order.ts';
+import { ScheduleOrder, type Request, type Turn } from './schedule-order.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 
 const { ClusterRequest, ClusterResponse } = flotilla.cluster.v1;
@@ -40,14 +42,23 @@ const REQUEST_BYTES = 512 * 1024;
 const orders = new WeakMap<object, Map<string, { readonly order: ScheduleOrder; calls: number }>>();
 
 export function schedule(sending: Sending, call: ScheduleCall): Promise<void> {
-  const ids = call.messages.flatMap(({ message }) => message.id ?? []);
+  // A record without a key fails with the request's other records, and no later one names it.
+  const noKey = call.messages.some(({ record }) => record.key !== null) ? NaN : null;
+  const keys = new Map<string, number | null>();
+  for (const { message, record } of call.messages)
+    if (message.id != null) keys.set(message.id, record.key ? murmur2(record.key) : noKey);
   return inOrder(sending, call.topic, (order) =>
-    order.schedule(ids, sending.signal, (turn) => scheduleInTurn(sending, call, turn)),
+    order.schedule(keys, sending.signal, (turn) => scheduleInTurn(sending, call, turn, order)),
   );
 }
 
-async function scheduleInTurn(sending: Sending, call: ScheduleCall, turn: Turn): Promise<void> {
-  const { cluster, sender, hasDefaultPartitioner, newId } = sending;
+async function scheduleInTurn(
+  sending: Sending,
+  call: ScheduleCall,
+  turn: Turn,
+  { lastByKey }: ScheduleOrder,
+): Promise<void> {
+  const { cluster, signal, sender, hasDefaultPartitioner, newId } = sending;
   const { topic, time, messages } = call;
   if (messages.length === 0) return;
   const partitionMetadata = await partitionsOf(sending, call);
@@ -72,25 +83,42 @@ async function scheduleInTurn(sending: Sending, call: ScheduleCall, turn: Turn):
   }
   try {
     for (const part of requests) {
-      await send(sending, turn, part === requests.at(-1), (features) => {
-        const encoded = part.map(([one, partition]) => {
-          const { message, record } = one;
-          const hasNewId = message.id == null;
+      const request: Request = { id: newId() };
+      const hashes = part.map(([{ record }]) => record.key && murmur2(record.key));
+      let earlier: (Request | undefined)[] | undefined;
+      await send(sending, turn, part === requests.at(-1), (broker) => {
+        if (earlier === undefined) {
+          earlier = hashes.map((hash) => lastByKey.get(hash));
+          for (const hash of hashes) if (hash !== null) lastByKey.set(hash, request);
           // An older broker gives the records of one scheduler only a sixth of its limits.
-          if (hasNewId && features.includes('schedule-by-key'))
-            one.id = idForKey(one.id, record.key);
-          const followsKey =
-            hasDefaultPartitioner && record.key !== null && message.partition == null;
-          return {
-            id: one.id,
-            partition,
-            ...record,
-            headers: [...record.headers],
-            followsKey,
-            hasNewId,
-          };
-        });
-        return { scheduleRecords: { topic, requestId: newId(), ...time, messages: encoded } };
+          if (broker.hello.features.includes('schedule-by-key'))
+            for (const [one] of part)
+              if (one.message.id == null) one.id = idForKey(one.id, one.record.key);
+        }
+        const encoded = part.map(([{ id, message, record }, partition], at) => ({
+          id,
+          partition,
+          ...record,
+          headers: [...record.headers],
+          followsKey: hasDefaultPartitioner && record.key !== null && message.partition == null,
+          hasNewId: message.id == null,
+          afterRequest: earlier![at]?.id || null,
+        }));
+        const scheduleRecords = { topic, requestId: request.id, ...time, messages: encoded };
+        const bytes = ClusterRequest.encode({ scheduleRecords }).finish();
+        const unlisten = listenForAbort(signal, () => broker.writes.withdraw(bytes));
+        const ahead = earlier.flatMap((one) => one?.attempt ?? []);
+        return (request.attempt = broker.writes
+          .run(bytes, () => broker.administer(bytes))
+          .finally(unlisten)
+          .catch(async (error: unknown) => {
+            // A retry would fail again while the earlier request waits for a broker that is down.
+            await Promise.allSettled(ahead);
+            throw error;
+          }));
+      }).finally(() => {
+        request.id = '';
+        for (const hash of hashes) if (lastByKey.get(hash) === request) lastByKey.delete(hash);
       });
     }
   } catch (error) {
@@ -109,7 +137,10 @@ export function cancel(
     for (let first = 0; first < ids.length; first += REQUEST_RECORDS_MAX) {
       const end = first + REQUEST_RECORDS_MAX;
       const cancelScheduled = { topic, requestId: sending.newId(), ids: ids.slice(first, end) };
-      const response = await send(sending, turn, end >= ids.length, () => ({ cancelScheduled }));
+      const bytes = ClusterRequest.encode({ cancelScheduled }).finish();
+      const response = await send(sending, turn, end >= ids.length, (broker) =>
+        broker.administer(bytes),
+      );
       cancelled.push(...(response.cancelledIds?.ids ?? []));
     }
     return { cancelled };
@@ -133,31 +164,18 @@ function inOrder<T>(
   });
 }
 
-/**
- * Sends a schedule or cancel request. `build` runs once, with the features of the first broker. Every
- * retry therefore carries the same request id, so the brokers apply the request only once.
- */
+/** Every attempt must carry the same request id, so that the brokers apply the request only once. */
 async function send(
   { cluster, signal }: Sending,
   turn: Turn,
   isLast: boolean,
-  build: (features: readonly string[]) => flotilla.cluster.v1.ClusterRequest.$Properties,
+  attempt: (broker: FlotillaConnection) => Promise<Uint8Array>,
 ) {
-  let encoded: Uint8Array | undefined;
-  let isWrite = false;
   const response = await cluster.request('Produce', (broker) =>
     retryIfThrottled(() =>
       turn(isLast, () => {
         if (signal.aborted) throw signal.reason as Error;
-        if (encoded === undefined) {
-          const request = build(broker.hello.features);
-          isWrite = request.scheduleRecords != null;
-          encoded = ClusterRequest.encode(request).finish();
-        }
-        const bytes = encoded;
-        if (!isWrite) return broker.administer(bytes);
-        const unlisten = listenForAbort(signal, () => broker.writes.withdraw(bytes));
-        return broker.writes.run(bytes, () => broker.administer(bytes)).finally(unlisten);
+        return attempt(broker);
       }),
     ),
   );

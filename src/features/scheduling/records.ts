@@ -141,6 +141,7 @@ export function encodeStored(
   const { dueMs, topic, token, version, heldBy } = fields;
   const wire = messageToWire(message);
   wire.hasNewId = null;
+  wire.afterRequest = null;
   const bytes = WireMessage.encode(wire).finish();
   const { partition } = message;
   const stored = {

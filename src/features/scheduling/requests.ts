@@ -16,6 +16,8 @@ export interface ScheduledMessage {
   readonly followsKey?: boolean | undefined;
   /** True if the client has generated the id, so that no record has it yet. */
   readonly hasNewId?: boolean | undefined;
+  /** The id of an earlier request with this key, which must be stored first. */
+  readonly afterRequest?: string | undefined;
 }
 
 interface TopicRequest {

@@ -18,8 +18,8 @@ type WireListRequest = flotilla.cluster.v1.ListScheduled.$Properties;
 type WireList = flotilla.cluster.v1.PendingRecords.$Properties;
 
 export function messageToWire(message: ScheduledMessage): WireMessage {
-  const { headers, followsKey = null, hasNewId = null } = message;
-  return { ...message, headers: [...headers], followsKey, hasNewId };
+  const { headers, followsKey = null, hasNewId = null, afterRequest = null } = message;
+  return { ...message, headers: [...headers], followsKey, hasNewId, afterRequest };
 }
 
 export function messageFromWire(wire: WireMessage): ScheduledMessage {
@@ -34,6 +34,7 @@ export function messageFromWire(wire: WireMessage): ScheduledMessage {
     })),
     ...(wire.followsKey && { followsKey: true }),
     ...(wire.hasNewId && { hasNewId: true }),
+    ...(wire.afterRequest && { afterRequest: wire.afterRequest }),
   };
 }
 

@@ -377,8 +377,9 @@ function placementOf({ messages, allowedKeys }: ScheduleRequest): string | undef
   return JSON.stringify(messages.map(({ id, key }) => [id, schedulerOf(id, key)]));
 }
 
+/** Only the client can repeat the earlier request that an out-of-order one lacks. */
 function isRetriable(error: unknown): boolean {
-  return error instanceof BrokerError && error.retriable;
+  return error instanceof BrokerError && error.retriable && error.reason !== 'out-of-order';
 }
 
 type Parts<Item> = [partition: number, items: Item[]][];

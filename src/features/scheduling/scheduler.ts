@@ -4,6 +4,7 @@
  */
 import { SipHash, SIP_KEY_BYTES } from '../../base/sip-hash.ts';
 import { rejectWhileClosed } from '../../metadata/deleted-topics.ts';
+import { SCHEDULE_BY_KEY_LEVEL } from '../../metadata/metadata-feature-level.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { AllowedKeys } from '../../model/token-permission-restrictions.ts';
 import type { Uuid } from '../../model/ids.ts';
@@ -219,8 +220,9 @@ export class Scheduler {
     // records might have been delivered since then, so scheduling them again would create
     // duplicates.
     const batches = all.filter(({ storedVersion }) => storedVersion === undefined);
-    for (const { id, hasNewId } of batches.flatMap(({ batch }) => batch)) {
+    for (const { id, hasNewId, afterRequest } of batches.flatMap(({ batch }) => batch)) {
       if (foreign.has(id)) throw idTaken(id, topic);
+      if (afterRequest !== undefined) this.requireStored(afterRequest);
       if (version > 0 && !hasNewId && !state.reservations.isReserved(keys.get(id)!, version))
         return { conflict: version };
     }
@@ -316,6 +318,17 @@ export class Scheduler {
     // still pending if its tombstone is lost in a failover.
     await Promise.all([log.replica.confirmLeadership(), log.committed()]);
     return { found, isStoredById };
+  }
+
+  /** A request that follows a failed one must fail too, or the retry would be stored after it. */
+  private requireStored(requestId: string): void {
+    // Below this level, the records of one key may be in different partitions.
+    if (this.modules.image().level < SCHEDULE_BY_KEY_LEVEL) return;
+    if ([requestId, `${requestId}/k`].some((id) => this.state.hasToken(batchToken(id, 0)))) return;
+    throw new BrokerError('REQUEST_TIMED_OUT', {
+      message: 'An earlier request with the same key is not stored yet; try again.',
+      reason: 'out-of-order',
+    });
   }
 
   private async fence({ topicId, ids, version }: Call<'fence'>): Promise<SchedulerResponse> {

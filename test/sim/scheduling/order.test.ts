@@ -140,6 +140,75 @@ describe('calls of one producer take effect in order', () => {
       expect(await valuesIn(world.broker)).toEqual(values);
     }));
 
+  test.each([1, 2, 3])('while broker %i loses power', (failed) =>
+    withMails({ brokers: 3 }, async (world) => {
+      const producer = await producerIn(world);
+      await schedule(world.broker, 600_000, [keyed('other')]);
+      const at = Math.ceil(world.now()) + 20_000;
+      const values = idsOf(400);
+      const calls = [];
+      for (const value of values) {
+        if (value === values[20]) world.cluster.kill(failed, 'power');
+        calls.push(producer.schedule({ topic: TOPIC, at, messages: ofKey([value]) }));
+        await world.sleep(10);
+      }
+      await Promise.all(calls);
+      await world.sleep(22_000);
+      expect(await valuesIn(world.cluster.broker(1 + (failed % 3)))).toEqual(values);
+    }),
+  );
+
+  test.each([
+    ['generated', () => ({})],
+    ['own', (id: string) => ({ id })],
+  ] as const)('if only the first is retried or rejected, with later %s IDs', async (_, idOf) => {
+    for (const name of ['NOT_LEADER_OR_FOLLOWER', 'POLICY_VIOLATION'] as const) {
+      await withMails({}, async (world) => {
+        vi.restoreAllMocks();
+        const producer = await producerIn(world);
+        await schedule(world.broker, 60_000, [keyed('other')]);
+        let stores = 0;
+        beforeCalls(({ kind }) => {
+          if (kind === 'schedule' && stores++ === 0) throw new BrokerError(name);
+        });
+        const at = Math.ceil(world.now()) + 5000;
+        const values = idsOf(5);
+        await Promise.allSettled(
+          values.map((value, n) => {
+            const messages = [{ key: 'k', value, ...(n > 0 && idOf(value)) }];
+            return producer.schedule({ topic: TOPIC, at, messages });
+          }),
+        );
+        expect(world.now()).toBeLessThan(at);
+        await world.sleep(7000);
+        expect(await valuesIn(world.broker)).toEqual(
+          values.slice(name === 'POLICY_VIOLATION' ? 1 : 0),
+        );
+      });
+    }
+  });
+
+  test.each(['other', null])('if a retried call has an ID that gets the key %s next', (key) =>
+    withMails({}, async (world) => {
+      const producer = await producerIn(world);
+      await schedule(world.broker, 60_000, [keyed('other')]);
+      let stores = 0;
+      beforeCalls(({ kind }) => {
+        if (kind === 'schedule' && stores++ === 0) throw new BrokerError('NOT_LEADER_OR_FOLLOWER');
+      });
+      const messages = [
+        { key: 'k', value: 'first' },
+        { id: 'a', key: 'k', value: 'replaced' },
+        { id: 'a', key, value: 'last' },
+      ];
+      await Promise.all(
+        messages.map((one) => producer.schedule({ topic: TOPIC, delay: '5s', messages: [one] })),
+      );
+      await world.sleep(8000);
+      expect(new Set(await valuesIn(world.broker))).toEqual(new Set(['first', 'last']));
+    }),
+  );
+
   test('if a cancellation follows a call with its ID that is retried', () =>
     withMails({ metadataLevel: 12 }, async (world) => {
       const producer = await producerIn(world);

@@ -151,7 +151,9 @@ it('the rejection of a renamed default asks for the field that it comes from', a
     .object({ event_id: id, n: z.number() })
     .transform(({ event_id, n }) => ({ eventId: event_id, n }));
   const { send } = topicWith(schema);
-  await expect(send({ n: 1 })).rejects.toThrow(/field eventId: .*Send the field that it comes from/);
+  await expect(send({ n: 1 })).rejects.toThrow(
+    /field eventId: .*Send the field that it comes from/,
+  );
   expect(String(await send({ n: 1, event_id: 'a' }))).toBe('{"n":1,"event_id":"a"}');
 });
 
