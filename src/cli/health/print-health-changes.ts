@@ -108,8 +108,11 @@ function isAmong(problems: readonly HealthProblem[], { kind, subject }: HealthPr
 /** True if a report with these problems is incomplete, so that `absent` may still last. */
 function mayHide(problems: readonly HealthProblem[], absent: HealthProblem): boolean {
   if (absent.kind === 'no-response') return false;
+  // A partition without a leader is not reported as under-replicated too.
+  const lacksReplicas = absent.kind === 'replicas-missing' || absent.kind === 'under-replicated';
   return problems.some(
     ({ kind, subject }) =>
+      (kind === 'no-leader' && lacksReplicas) ||
       kind === 'no-response' ||
       kind === 'more' ||
       (kind === 'broker-silent' && subject === absent.subject),

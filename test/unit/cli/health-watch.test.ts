@@ -64,6 +64,14 @@ test.each(['no-response', 'more', 'broker-silent'] as const)(
   },
 );
 
+test.each(['replicas-missing', 'under-replicated'] as const)(
+  '%s is not over when partitions lose their leader too',
+  (kind) => {
+    const reports = [[problem(kind, 'R.')], [problem('no-leader', 'L.', 'cluster')], []];
+    expect(watch(...reports).slice(1)).toEqual(['new   L.\n', 'healthy\nover  R.\nover  L.\n']);
+  },
+);
+
 test('when cluster health is watched with JSON output, each change is printed as one line that contains the full health report', () => {
   const line = new HealthChanges({ format: 'json' }).show(healthOf([A]), TIME);
   expect(JSON.parse(line)).toMatchObject({
