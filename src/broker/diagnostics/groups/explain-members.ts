@@ -203,7 +203,7 @@ function explainStalledMember(member: Present, nowMs: number): Finding | undefin
     partitions,
     text: `${alive}, but has committed nothing for ${showDuration(nowMs - sinceMs)} on ${where}. ${why}`,
     next: failing
-      ? "Find the error in this consumer's log. Fix its cause, or make the handler skip the record."
+      ? "Find the error in this consumer's log. Fix its cause, or make the handler skip the record. With a concurrency above 1, only the record's key waits."
       : "Check this consumer's log, and the record that it is stuck on.",
     command: `npx flotilla consume ${shellOperand(stuck.topic, `-p ${stuck.partition} -o ${stuck.offset} -n 1`)}`,
   };

@@ -51,9 +51,11 @@ export function lossesOf(events: readonly BrokerEvent[]): Loss[] {
     const later = events.slice(at + 1);
     const ofMember = (kind: string): BrokerEvent | undefined =>
       later.find((event) => event.kind === kind && event.memberId === removed.memberId);
-    const successor = later.find(
-      ({ kind, clientId, clientHost }) =>
+    // A process that is restarted at once joins before its former session times out.
+    const successor = events.find(
+      ({ kind, clientId, clientHost, atMs, memberId }, index) =>
         kind === 'member-joined' &&
+        (index > at || (atMs > (removed.heardAtMs ?? Infinity) && memberId !== removed.memberId)) &&
         clientId === removed.clientId &&
         clientHost === removed.clientHost,
     );

@@ -292,6 +292,15 @@ describe('the diagnosis of a healthy group', () => {
       ['member-silent', 'all-read'],
     ],
     [
+      'a client that was restarted before its session timed out',
+      {
+        members: [{ memberId: 'm2' }],
+        partitions: [{ memberId: 'm2' }],
+        events: [{ kind: 'member-joined', memberId: 'm2', atMs: LOST.heardAtMs + SECOND }, LOST],
+      },
+      ['member-silent', 'all-read'],
+    ],
+    [
       'a group that is falling behind, for which the growing lag and the quota are mentioned',
       {
         members: [{}],
