@@ -57,7 +57,7 @@ export function withRemedy(
   const { topic, partition, offset, message, stack } = error;
   const seek = `-t ${topic} -p ${partition} --to ${Number(offset) + 1} --execute`;
   const first = isConcurrent
-    ? 'first run the consumer without concurrency until it stops here, because earlier records may be unhandled. Then '
+    ? 'first run the consumer without concurrency until it stops here, because earlier records may be unhandled; later ones will be repeated. Then '
     : '';
   const deploy = hasSchema ? ' If the producer has a newer schema, deploy it here too.' : '';
   const skip = hasStartAt
