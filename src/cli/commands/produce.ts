@@ -8,7 +8,7 @@ import { CliError } from '../cli-error.ts';
 import { interruption } from '../shutdown-signals.ts';
 import { kafkaConfig } from '../connect/client-library-config.ts';
 import { parseEncoding } from '../produce/stdin-encoding.ts';
-import { runProduce, type ProduceOptions } from '../produce/run.ts';
+import { runProduce, type ProduceOptions, type ProduceRun } from '../produce/run.ts';
 import { addFormatOption } from '../output-options.ts';
 import type { RecordHeader } from '../../record/iterate-records.ts';
 
@@ -26,6 +26,12 @@ export function registerProduce(program: Command): void {
     .description('write each line of standard input as a record')
     .argument('<topic>')
     .option('-p, --partition <n>', 'write to this partition only', parsePartition)
+    .addOption(
+      new Option(
+        '--repartition',
+        'with --json, choose partitions by key instead of keeping those in the lines',
+      ).conflicts('partition'),
+    )
     .option('-k, --key <key>', 'key of every record; chooses the partition as in Kafka')
     .addOption(
       new Option(
@@ -75,7 +81,7 @@ export function registerProduce(program: Command): void {
         kafka: () => kafkaConfig(client, connector, CLIENT_ID),
         topic,
         options: { ...options, acks: ACKS[options.acks]! },
-        input,
+        ...input,
         interrupted: interruption(),
       }),
     );
@@ -99,7 +105,7 @@ function collectHeader(text: string, collected: readonly RecordHeader[] = []): R
  */
 const FILE_PIECE_BYTES = 512 << 10;
 
-function openInput(): AsyncIterable<Uint8Array> {
+function openInput(): Pick<ProduceRun, 'input' | 'previewFile'> {
   const fd = 0;
   let input: Stats | undefined;
   try {
@@ -111,6 +117,12 @@ function openInput(): AsyncIterable<Uint8Array> {
     // Node would silently read a directory as an empty file.
     throw new CliError('Standard input is a directory.', 'name a file in it, such as < data.txt');
   }
-  if (input?.isFile() !== true) return process.stdin;
-  return createReadStream('', { fd, autoClose: false, highWaterMark: FILE_PIECE_BYTES });
+  if (input?.isFile() !== true) return { input: process.stdin };
+  const file = { fd, autoClose: false, highWaterMark: FILE_PIECE_BYTES };
+  return {
+    input: createReadStream('', file),
+    // With `start`, the reads do not move the file's position. An early end must not close the file.
+    previewFile: () =>
+      createReadStream('', { ...file, start: 0 }).iterator({ destroyOnReturn: false }),
+  };
 }

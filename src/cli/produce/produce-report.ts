@@ -137,17 +137,10 @@ export class ProduceReport {
 
   /** Says how to make the topic accept this size, unless earlier advice covers it. */
   adviseLargerLimit(sizeBytes: number): void {
-    const mib = Math.min(Math.ceil((sizeBytes + OVERHEAD_BYTES) / MIB), MESSAGE_MIB_MAX);
+    const mib = mibFor(sizeBytes);
     if (mib <= this.advisedMib) return;
     this.advisedMib = mib;
-    if (mib === MESSAGE_MIB_MAX)
-      return this.printNotice(`max.message.bytes must be below ${mib} MiB, so split the record.`);
-    const exceedsFrame = mib * MIB > SETTINGS['frame.max.bytes'].default;
-    const also = exceedsFrame ? "the brokers' frame.max.bytes and " : '';
-    const words = shellOperand(this.topic, `--set max.message.bytes=${mib}MiB`);
-    this.printNotice(
-      `To allow a record of ${showBytes(sizeBytes)}, raise ${also}the topic's max.message.bytes: npx flotilla topic config ${words}`,
-    );
+    this.printNotice(largerLimitAdvice(this.topic, sizeBytes));
   }
 
   /** Limits the number of messages, because every line of a file may have the same error. */
@@ -182,4 +175,18 @@ export class ProduceReport {
     if (this.rejectedRecords > 0) parts.push(`${showCount(this.rejectedRecords)} not written`);
     return parts.join('; ');
   }
+}
+
+function mibFor(sizeBytes: number): number {
+  return Math.min(Math.ceil((sizeBytes + OVERHEAD_BYTES) / MIB), MESSAGE_MIB_MAX);
+}
+
+export function largerLimitAdvice(topic: string, sizeBytes: number): string {
+  const mib = mibFor(sizeBytes);
+  if (mib === MESSAGE_MIB_MAX)
+    return `max.message.bytes must be below ${mib} MiB, so split the record.`;
+  const exceedsFrame = mib * MIB > SETTINGS['frame.max.bytes'].default;
+  const also = exceedsFrame ? "the brokers' frame.max.bytes and " : '';
+  const words = shellOperand(topic, `--set max.message.bytes=${mib}MiB`);
+  return `To allow a record of ${showBytes(sizeBytes)}, raise ${also}the topic's max.message.bytes: npx flotilla topic config ${words}`;
 }

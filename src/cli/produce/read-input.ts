@@ -27,8 +27,8 @@ export interface ReadInputOptions {
   readonly separator: Uint8Array | undefined;
   /** Added to every record. */
   readonly headers: readonly RecordHeader[];
-  /** If set, overrides the partition of every record. */
-  readonly partition: number | undefined;
+  /** False if the partitions that JSON lines name are ignored. */
+  readonly keepsPartitions: boolean;
   readonly partitionCount: number;
   /** The maximum size of a batch as it is sent, which is after any compression. */
   readonly messageBytesMax: number;
@@ -178,14 +178,11 @@ function takeJson(
     if (isFirst) rejectJsonDocument(bytes);
     isFirst = false;
     try {
-      const { record, partition } = parseJsonRecord(bytes, nowMs);
-      if (
-        options.partition === undefined &&
-        partition !== undefined &&
-        partition >= partitionCount
-      ) {
+      const { record, partition: named } = parseJsonRecord(bytes, nowMs);
+      const partition = options.keepsPartitions ? named : undefined;
+      if (partition !== undefined && partition >= partitionCount) {
         throw new NoRecord(
-          `it names partition ${partition}, but the last partition is ${partitionCount - 1}; omit "partition" to choose it by key`,
+          `it names partition ${partition}, but the last partition is ${partitionCount - 1}; --repartition chooses it by key`,
         );
       }
       const added = headers.length > 0 && { headers: [...(record.headers ?? []), ...headers] };
@@ -214,7 +211,7 @@ function rejectJsonDocument(firstLine: Uint8Array): void {
  * Returns the size of a batch with only this record. A cheap upper bound is returned if it is
  * within `limit`. Otherwise the batch is built to get the exact size.
  */
-function loneBatchBytes(record: NewRecord, limit: number): number {
+export function loneBatchBytes(record: NewRecord, limit: number): number {
   const most = BATCH_HEADER_BYTES + recordBytesMax(record);
   if (most <= limit) return most;
   const builder = new BatchBuilder({ capacityBytes: most });

@@ -1,5 +1,5 @@
 /** `flotilla produce`: a record for each line of standard input. */
-import { writeRulesIn } from '../../model/write-rules.ts';
+import { type WriteRules, writeRulesIn } from '../../model/write-rules.ts';
 import type { Acks, BrokerApi } from '../../api/broker-api.ts';
 import { showBytes } from '../../base/format-units.ts';
 import type { KafkaConfig } from '../../client/types/config.ts';
@@ -13,6 +13,7 @@ import { installNatives } from '../../nodejs/natives.ts';
 import { printNotice, printLines } from '../output/stdout.ts';
 import { findTopic } from '../find-topic.ts';
 import type { Encoding } from './stdin-encoding.ts';
+import { checkImport } from './check-import.ts';
 import { LineProducer } from './line-producer.ts';
 import { ProduceReport } from './produce-report.ts';
 import {
@@ -31,6 +32,8 @@ import { awaitMetadata } from '../connect/await-metadata.ts';
 
 export interface ProduceOptions {
   readonly partition?: number;
+  /** Ignore the partitions that JSON lines name. */
+  readonly repartition?: boolean;
   readonly key?: string;
   readonly keySeparator?: string;
   readonly header?: readonly RecordHeader[];
@@ -62,6 +65,8 @@ export interface ProduceRun {
   readonly topic: string;
   readonly options: ProduceOptions;
   readonly input: AsyncIterable<Uint8Array>;
+  /** If the input is a file, reads it without consuming `input`. */
+  readonly previewFile?: (() => AsyncIterable<Uint8Array>) | undefined;
   readonly interrupted: AbortSignal;
 }
 
@@ -85,11 +90,11 @@ export async function runProduce(run: ProduceRun): Promise<number> {
     );
   }
   const compress = await compressorOf(options.compression ?? 'none');
-  const { partitionCount, leaderless, messageBytesMax, needsKeys } = await unlessInterrupted(
+  const { partitionCount, leaderless, messageBytesMax, rules } = await unlessInterrupted(
     readLimits(run, partition),
     interrupted,
   );
-  if (needsKeys && format === 'text' && !hasKeys) {
+  if (rules.needsKeys && format === 'text' && !hasKeys) {
     throw new CliError(
       `Topic "${topic}" is compacted, so each record needs a key.`,
       'give all of them one with -k KEY, or each its own with -K SEPARATOR or --json.',
@@ -119,6 +124,23 @@ export async function runProduce(run: ProduceRun): Promise<number> {
   if (lineBytesMaxOf({ format, key, separator, messageBytesMax }) < 0) {
     throw new CliError(`The key alone exceeds the maximum batch size of "${topic}".`);
   }
+  const pumping: ReadInputOptions = {
+    input: run.input,
+    interrupted,
+    format,
+    encoding: options.encoding,
+    key,
+    separator,
+    headers: options.header ?? [],
+    keepsPartitions: partition === undefined && options.repartition !== true,
+    partitionCount,
+    messageBytesMax,
+    isCompressed: compress !== undefined,
+    stopsOnError: options.stopOnError === true,
+    printNotice: printAboveProgress,
+  };
+  const job = { ...pumping, topic, rules, compress, previewFile: run.previewFile };
+  const input = format === 'json' ? await checkImport(job) : run.input;
   await unlessInterrupted(producer.connect(interrupted), interrupted);
   const startedAt = performance.now();
   const stopAvoiding =
@@ -128,22 +150,7 @@ export async function runProduce(run: ProduceRun): Promise<number> {
   const stopProgress = showProgress(report);
   const watch = new StallDetector({ topic, report, interrupted, printNotice: printAboveProgress });
   try {
-    const pumping: ReadInputOptions = {
-      input: run.input,
-      interrupted,
-      format,
-      encoding: options.encoding,
-      key,
-      separator,
-      headers: options.header ?? [],
-      partition,
-      partitionCount,
-      messageBytesMax,
-      isCompressed: compress !== undefined,
-      stopsOnError: options.stopOnError === true,
-      printNotice: printAboveProgress,
-    };
-    await Promise.race([readInput(pumping, producer, report), watch.givenUp]);
+    await Promise.race([readInput({ ...pumping, input }, producer, report), watch.givenUp]);
   } finally {
     watch.stop();
     stopAvoiding?.();
@@ -180,7 +187,7 @@ function avoidLeaderless(
 
 interface Rules {
   readonly messageBytesMax: number;
-  readonly needsKeys: boolean;
+  readonly rules: WriteRules;
 }
 
 async function readLimits(
@@ -208,11 +215,11 @@ async function readRules(broker: BrokerApi, topic: string): Promise<Rules> {
     if (error instanceof BrokerError && error.errorName === 'TOPIC_AUTHORIZATION_FAILED') return [];
     throw error;
   });
-  const { bytesMax, needsKeys } = writeRulesIn(configs);
-  if (bytesMax !== undefined) return { messageBytesMax: bytesMax, needsKeys };
+  const rules = writeRulesIn(configs);
+  if (rules.bytesMax !== undefined) return { messageBytesMax: rules.bytesMax, rules };
   // Loaded lazily, because the module is slow to load.
   const { SETTINGS } = await import('../../config/settings.ts');
-  return { messageBytesMax: SETTINGS['message.max.bytes'].default, needsKeys };
+  return { messageBytesMax: SETTINGS['message.max.bytes'].default, rules };
 }
 
 const CLEAR_LINE = '\r\u001b[K';

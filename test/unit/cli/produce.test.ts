@@ -10,6 +10,7 @@ import { systemClock } from '../../../src/client/system-clock.ts';
 import type { KafkaConfig } from '../../../src/client/types/config.ts';
 import type { Clock } from '../../../src/platform/clock.ts';
 import { BatchBuilder } from '../../../src/record/batch-builder.ts';
+import { partitionForKey } from '../../../src/record/murmur2.ts';
 import { MemoryBroker, type Step } from './memory-broker.ts';
 import { kafkaOf } from './memory-socket.ts';
 import { eventually } from '../../support/eventually.ts';
@@ -26,13 +27,16 @@ async function produce(
   broker: MemoryBroker,
   input: string | readonly string[],
   options: Partial<ProduceOptions> = {},
+  from: 'pipe' | 'file' = 'pipe',
 ): Promise<Result> {
+  const open = () => chunks(typeof input === 'string' ? [input] : input);
   const stderr = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
   const exitCode = await runProduce({
     ...reaching(broker),
     topic: 'demo',
     options: { ...DEFAULTS, ...options },
-    input: chunks(typeof input === 'string' ? [input] : input),
+    input: open(),
+    previewFile: from === 'file' ? open : undefined,
     interrupted: new AbortController().signal,
   });
   return { exitCode, said: stderr.mock.calls.map(([text]) => String(text)).join('') };
@@ -287,6 +291,77 @@ test('with JSON input, each line specifies the value, key and partition of a rec
   await expect(produce(broker, '', { format: 'json', key: 'k' })).rejects.toThrow(
     'cannot be combined',
   );
+});
+
+/** A line as `consume --json` and the console write it. */
+const exported = (offset: number, fields: object = {}): string =>
+  `${JSON.stringify({ topic: 'old', partition: 0, offset, key: `k${offset}`, value: `${offset}`, ...fields })}\n`;
+
+const MISFITS = [
+  ['partition', { partition: 5 }, {}, '--repartition'],
+  ['size', { value: 'x'.repeat(5000) }, {}, '--set max.message.bytes=1MiB'],
+  ['missing key', { key: null }, { 'cleanup.policy': 'compact' }, 'grep -v'],
+  ['age', { timestampMs: 5 }, { 'message.timestamp.before.max.ms': '60000' }, 'before.max.ms='],
+  ['time', { timestampMs: 1e14 }, { 'message.timestamp.after.max.ms': '60000' }, 'after.max.ms='],
+] as const;
+
+test.each(MISFITS)(
+  'nothing of an export is written if the %s of its last record does not fit the topic',
+  async (_what, fields, configs, advice) => {
+    for (const from of ['file', 'pipe'] as const) {
+      const broker = new MemoryBroker();
+      const described = { 'max.message.bytes': '2000', ...configs };
+      vi.spyOn(broker, 'describeTopicConfig').mockResolvedValue(
+        Object.entries(described).map(([name, value]) => ({ name, value })),
+      );
+      const lines = [exported(0), exported(1), exported(2, fields).trimEnd()];
+      await expect(produce(broker, lines, { format: 'json' }, from)).rejects.toMatchObject({
+        message: expect.stringMatching(/^Line 3 .* Nothing was sent\.$/) as string,
+        next: expect.stringContaining(advice) as string,
+      });
+      expect(broker.values()).toEqual([]);
+    }
+  },
+);
+
+test.each(['file', 'pipe'] as const)(
+  'with --repartition, an export of six partitions fits into two, by key (from a %s)',
+  async (from) => {
+    const broker = new MemoryBroker({ partitionCount: 2 });
+    const offsets = Array.from({ length: 30 }, (_, offset) => offset);
+    const lines = offsets.map((offset) => exported(offset, { partition: offset % 6 }));
+    const { exitCode } = await produce(broker, lines, { format: 'json', repartition: true }, from);
+    expect(exitCode).toBe(0);
+    for (const partition of [0, 1]) {
+      const own = offsets.filter((at) => partitionForKey(Buffer.from(`k${at}`), 2) === partition);
+      expect(broker.values(partition)).toEqual(own.map(String));
+    }
+  },
+);
+
+test('an export that fits only after compression is written', async () => {
+  const broker = new MemoryBroker();
+  const line = exported(0, { value: 'x'.repeat(5000) });
+  const { said } = await produce(broker, line, { format: 'json', compression: 'gzip' }, 'file');
+  expect(said).toContain('1 record, ');
+});
+
+test('the records of an export are written although its pipe stays open', async () => {
+  const broker = new MemoryBroker();
+  async function* following(): AsyncGenerator<Uint8Array> {
+    yield Buffer.from(exported(0));
+    await expect.poll(() => broker.values()).toEqual(['0']);
+    yield Buffer.from(exported(1));
+  }
+  vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+  await runProduce({
+    ...reaching(broker),
+    topic: 'demo',
+    options: { ...DEFAULTS, format: 'json' },
+    input: following(),
+    interrupted: new AbortController().signal,
+  });
+  expect(broker.values()).toEqual(['0', '1']);
 });
 
 test('a JSON record that exceeds the batch size limit is accepted if it fits after compression', async () => {
