@@ -7,6 +7,9 @@
  *
  * Many failing keys in a row look like an outage. So while nothing succeeds, their slots are freed
  * one at a time and ever more slowly, to try another key.
+ *
+ * With `deadLetters` or `retryLater`, a failed record keeps its slot until it is finished. Some
+ * records succeed during most outages, and each further one that is tried would be given up.
  */
 import type { Clock, Timer } from '../../platform/clock.ts';
 import type { KeyQueue } from './record-job.ts';
@@ -99,7 +102,7 @@ export class KeyScheduler {
   offer(queue: KeyQueue): void {
     if (queue.hasSlot) this.resumed.push(queue);
     else if (this.options.slots === 1) this.insert(queue);
-    else if (queue.isFailing) this.retries.push(queue);
+    else if (this.isRetry(queue)) this.retries.push(queue);
     else if (queue.isWaiting || queue.unread !== undefined) this.late.push(queue);
     else this.insert(queue);
   }
@@ -121,7 +124,7 @@ export class KeyScheduler {
     if (kind === 'retry') this.countRetries(-1);
     if (kind === 'late') this.lateCalls -= 1;
     if (result === 'failed') {
-      if (queue.hasSlot) this.failed.add(queue);
+      if (queue.hasSlot && !this.options.movesRecords) this.failed.add(queue);
       return this.probeLater();
     }
     this.freeSlot(queue);
@@ -142,6 +145,10 @@ export class KeyScheduler {
 
   private get hasFreeSlot(): boolean {
     return this.usedSlots < this.options.slots;
+  }
+
+  private isRetry({ isFailing }: KeyQueue): boolean {
+    return isFailing && !this.options.movesRecords;
   }
 
   private freeSlot(queue: KeyQueue): void {

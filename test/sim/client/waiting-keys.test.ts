@@ -217,6 +217,30 @@ test('with deadLetters, an outage tries no more records than there are slots', (
     await service.expectRecovery();
   }));
 
+test('with deadLetters, records that succeed do not let an outage reach more records', () =>
+  withService(async (service) => {
+    await service.write(customers(200, 200));
+    service.isDown = (key) => Number(key!.slice(1)) % 5 !== 0;
+    await service.start({ deadLetters: true });
+    await service.world.pause(5000);
+    expect(new Set(service.calls).size - service.handled.length).toBe(10);
+    await service.expectRecovery();
+  }));
+
+test('with deadLetters, the waiting keys of a commit need slots too', () =>
+  withService(async (service) => {
+    await service.write(customers(600, 60));
+    service.isDown = (key) => Number(key!.slice(1)) % 3 !== 0;
+    const first = await service.start();
+    await service.expectHandled(200, 2000);
+    await first.stop();
+    service.calls.length = 0;
+    await service.start({ deadLetters: true });
+    await service.world.pause(5000);
+    expect(new Set(service.calls).size).toBe(10);
+    await service.expectRecovery();
+  }));
+
 test('if more keys wait than a commit can name, the consumer stops reading and says so', () =>
   withService(async (service) => {
     const long = 'k'.repeat(300);
