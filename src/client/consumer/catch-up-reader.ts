@@ -11,7 +11,15 @@ import { KafkaBatch } from './kafka-batch.ts';
 import type { OffsetTracker } from './offset-tracker.ts';
 import { type FeedLink, type Gap, PartitionFetcher } from './partition-fetcher.ts';
 import { unreadable, type WorkerOptions } from './partition-worker.ts';
-import { copyOf, type Job, keyBytesOf, keyIdOf, type KeyQueue, sizeOf } from './record-job.ts';
+import {
+  copyOf,
+  type Job,
+  keyBytesOf,
+  keyIdOf,
+  type KeyQueue,
+  sizeOf,
+  SMALL_RECORD_BYTES,
+} from './record-job.ts';
 
 /** With more keys than this, one read of all records costs less than a search for each key. */
 const FILTERED_KEYS_MAX = 4;
@@ -32,6 +40,7 @@ export interface CatchUpOptions {
   readonly context: CatchUpContext;
   readonly records: OffsetTracker;
   readonly add: (queue: KeyQueue, job: Job) => void;
+  readonly competitors: (isFailing: boolean) => readonly KeyQueue[];
   /** Asks for a call of `read`. */
   readonly wake: () => void;
 }
@@ -107,6 +116,19 @@ export class CatchUpReader {
   private hasRoom({ unread, jobs, bytes, isFailing, isBackingOff }: KeyQueue): boolean {
     if (unread === undefined || isBackingOff) return false;
     return jobs.length === 0 || (!isFailing && bytes < this.shareBytes);
+  }
+
+  /**
+   * Each key may have a record of any size, so hundreds of keys could load far more than their
+   * shares. Returns a test for whether enough large records already wait for a call ahead of a key.
+   * It counts them only once, so it is valid for one batch.
+   */
+  private backlogTest(): (queue: KeyQueue) => boolean {
+    const { worker, competitors } = this.options;
+    const isFull = (isFailing: boolean): boolean =>
+      largeBytesOf(competitors(isFailing)) > 4 * worker.creditBytes;
+    const [forFailing, forOthers] = [isFull(true), isFull(false)];
+    return ({ isFailing }) => (isFailing ? forFailing : forOthers);
   }
 
   private beginTurn(): Turn | undefined {
@@ -193,6 +215,7 @@ export class CatchUpReader {
   private scan(turn: Turn, batch: KafkaBatch, taken: KafkaBatch['taken']): void {
     const { worker, records, add } = this.options;
     const full = new Set<KeyQueue>();
+    const hasBacklog = this.backlogTest();
     const cursor = batch.cursor();
     for (;;) {
       let message;
@@ -211,7 +234,7 @@ export class CatchUpReader {
       // The main subscription delivers the records after `last`.
       records.caughtUpTo(queue, offset);
       if (offset > last) continue;
-      if (!this.hasRoom(queue)) {
+      if (!this.hasRoom(queue) || hasBacklog(queue)) {
         queue.isWaiting = true;
         full.add(queue);
         continue;
@@ -252,13 +275,24 @@ export class CatchUpReader {
 
   private stillWanted(): KeyQueue[] {
     for (const queue of this.wanted) if (!this.hasRoom(queue)) this.wanted.delete(queue);
-    return [...this.wanted];
+    const hasBacklog = this.backlogTest();
+    return [...this.wanted].filter((queue) => !hasBacklog(queue));
   }
 
   private endTurn(): void {
     this.turn?.feed.close();
     this.turn = undefined;
   }
+}
+
+/** Only a queue's first and last record can exceed its share. */
+function largeBytesOf(queues: readonly KeyQueue[]): number {
+  let sum = 0;
+  for (const { jobs } of queues) {
+    const bytes = Math.max(jobs[0]!.bytes, jobs.at(-1)!.bytes);
+    if (bytes > SMALL_RECORD_BYTES) sum += bytes;
+  }
+  return sum;
 }
 
 /** True if the turn has not passed the queue's next record. */

@@ -90,6 +90,15 @@ export class KeyScheduler {
     return hasCurrent ? 'current' : undefined;
   }
 
+  /**
+   * The keys whose records wait for the same calls as those of a failing key, or of another key that
+   * is behind. The next current record is left out, because reading ahead always provides one.
+   */
+  competitors(isFailing: boolean): readonly KeyQueue[] {
+    if (this.options.slots > 1 && this.isRetry({ isFailing })) return this.retries;
+    return [...this.late, ...this.current.slice(0, -1)];
+  }
+
   peek(kind: CallKind): KeyQueue {
     return kind === 'current' ? this.current.at(-1)! : this.listOf(kind)[0]!;
   }
@@ -147,7 +156,7 @@ export class KeyScheduler {
     return this.usedSlots < this.options.slots;
   }
 
-  private isRetry({ isFailing }: KeyQueue): boolean {
+  private isRetry({ isFailing }: Pick<KeyQueue, 'isFailing'>): boolean {
     return isFailing && !this.options.movesRecords;
   }
 

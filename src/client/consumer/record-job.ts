@@ -4,6 +4,8 @@ import type { KafkaMessage } from '../types/consumer.ts';
 
 /** An estimate of the memory that a decoded record takes besides its bytes. */
 export const RECORD_OVERHEAD_BYTES = 500;
+/** A waiting key may always have a record of this size in memory. The note limits their number. */
+export const SMALL_RECORD_BYTES = 4096;
 /** A call accepts only so many arguments. */
 const CHUNK_BYTES = 8192;
 

@@ -36,6 +36,7 @@ import {
   type KeyQueue,
   type OpenBatch,
   sizeOf,
+  SMALL_RECORD_BYTES,
 } from './record-job.ts';
 import type { WaitingKeysReport } from './waiting-keys-report.ts';
 
@@ -106,8 +107,6 @@ export interface StartPosition {
 const RECHECK_MS = 1000;
 /** If the queues are full and half of them has not been handled in this time, a key is slow. */
 const SLOW_MS = 250;
-/** A failing record up to this size stays in memory, which the limit on the note bounds. */
-const SMALL_RECORD_BYTES = 4096;
 const WARN_EVERY_MS = 60_000;
 
 export class RecordWorker implements Worker {
@@ -616,9 +615,11 @@ export class RecordWorker implements Worker {
     const { options, host, link } = this;
     const add = this.add.bind(this);
     const wake = (): void => this.wake();
+    const competitors = (isFailing: boolean): readonly KeyQueue[] =>
+      this.scheduler.competitors(isFailing);
     this.records = records;
     this.catchUp = new CatchUpReader(
-      { worker: options, context: host.context, records, add, wake },
+      { worker: options, context: host.context, records, add, competitors, wake },
       link,
     );
     options.positions.follow(this.tp, records);

@@ -170,6 +170,32 @@ test('memory does not grow with the backlog, even if the failing records are lar
     await service.expectRecovery();
   }));
 
+test.each(['fail', 'succeed'])(
+  'many waiting keys do not load their large records at once, if slow calls %s',
+  (outcome) =>
+    withService(async (service) => {
+      const attach = vi.spyOn(RecordWorker.prototype, 'attach');
+      onTestFinished(() => attach.mockRestore());
+      for (const key of customers(360, 120)) await service.write([key], 10_000);
+      service.isDown = (key) => Number(key!.slice(1)) % 4 !== 0;
+      const first = await service.start();
+      await service.expectHandled(90, 2000);
+      await first.stop();
+      if (outcome === 'succeed') service.isDown = () => false;
+      service.takesMs = () => 500;
+      service.calls.length = 0;
+      await service.start();
+      let peakBytes = 0;
+      for (let ms = 0; ms < 30_000; ms += 250) {
+        await service.world.pause(250);
+        peakBytes = Math.max(peakBytes, (attach.mock.contexts.at(-1) as RecordWorker).heldBytes);
+      }
+      expect(peakBytes).toBeLessThan(20 * CREDIT_BYTES);
+      expect(new Set(service.calls.map((offset) => service.log[offset])).size).toBe(90);
+      await service.expectRecovery();
+    }),
+);
+
 test('retries that hang leave half of the handlers to the other keys', () =>
   withService(async (service) => {
     service.isDown = (key) => key !== 'ok';
