@@ -20,9 +20,13 @@ const PROBE_MS_MAX = 10_000;
 /** During an outage, a key without a slot waits for at most this many more backoffs. */
 const EXTRA_BACKOFFS_MAX = 30;
 
-/** Shared by a consumer's partitions. Retries may hang, so they get only half of its handlers. */
+/**
+ * Shared by a consumer's partitions. Retries may hang, so they get only half of its handlers. Keys
+ * that are catching up get half of the rest, or more while no other key has a record.
+ */
 export class RetryLimit {
   running = 0;
+  lateCalls = 0;
   readonly waiting = new Set<() => void>();
 }
 
@@ -78,7 +82,7 @@ export class KeyScheduler {
   }
 
   get nextKind(): CallKind | undefined {
-    const { retryLimit, wake } = this.options;
+    const { slots, retryLimit, wake } = this.options;
     if (this.resumed.length > 0) return 'resumed';
     if (this.retries.length > 0) {
       if (retryLimit.running < this.half) return 'retry';
@@ -86,7 +90,8 @@ export class KeyScheduler {
     }
     if (!this.hasFreeSlot) return undefined;
     const hasCurrent = this.current.length > 0;
-    if (this.late.length > 0 && (this.lateCalls < this.half || !hasCurrent)) return 'late';
+    const hasShare = 2 * retryLimit.lateCalls + retryLimit.running < slots;
+    if (this.late.length > 0 && (hasShare || !hasCurrent)) return 'late';
     return hasCurrent ? 'current' : undefined;
   }
 
@@ -119,7 +124,7 @@ export class KeyScheduler {
   start(kind: CallKind): KeyQueue {
     const queue = this.remove(kind);
     if (kind === 'retry') this.countRetries(1);
-    if (kind === 'late') this.lateCalls += 1;
+    if (kind === 'late') this.countLate(1);
     if (kind === 'late' || kind === 'current') {
       queue.hasSlot = true;
       this.usedSlots += 1;
@@ -131,7 +136,7 @@ export class KeyScheduler {
   /** `moved` means that the record has failed, and is now in another topic. */
   end(kind: CallKind, queue: KeyQueue, result: 'succeeded' | 'moved' | 'failed'): void {
     if (kind === 'retry') this.countRetries(-1);
-    if (kind === 'late') this.lateCalls -= 1;
+    if (kind === 'late') this.countLate(-1);
     if (result === 'failed') {
       if (queue.hasSlot && !this.options.movesRecords) this.failed.add(queue);
       return this.probeLater();
@@ -149,6 +154,7 @@ export class KeyScheduler {
     this.probeTimer?.cancel();
     this.options.retryLimit.waiting.delete(this.options.wake);
     this.resumed = this.retries = this.late = this.current = [];
+    this.countLate(-this.lateCalls);
     this.countRetries(-this.retryCalls);
   }
 
@@ -183,6 +189,11 @@ export class KeyScheduler {
     }
     if (low === current.length) current.push(queue);
     else current.splice(low, 0, queue);
+  }
+
+  private countLate(change: number): void {
+    this.lateCalls += change;
+    this.options.retryLimit.lateCalls += change;
   }
 
   private countRetries(change: number): void {

@@ -209,6 +209,24 @@ test('retries that hang leave half of the handlers to the other keys', () =>
     await service.expectRecovery();
   }));
 
+test('retries that hang and keys that catch up together leave handlers to the other keys', () =>
+  withService(async (service) => {
+    service.isDown = (key) => key !== 'ok';
+    await service.write(customers(2400, 16).flatMap((key) => [key, 'ok']));
+    await service.start();
+    await service.expectHandled(2400, 2000);
+    // Five keys hang, and the others catch up.
+    service.isDown = (key) => Number(key!.slice(1)) < 5;
+    service.takesMs = (key) => (key === 'ok' || service.isDown(key) ? 0 : 2000);
+    await service.world.pause(20_000);
+    service.takesMs = (key) => (key === 'ok' ? 0 : service.isDown(key) ? 60_000 : 2000);
+    await service.world.pause(30_000);
+    await service.write(['ok']);
+    await service.world.pause(5000);
+    expect(service.handled).toContain(4800);
+    await service.expectRecovery();
+  }));
+
 test('failing records without a key are the only ones that a restart delivers again', () =>
   withService(async (service) => {
     await service.write(range(5000).map((at) => (at % 1200 === 7 ? null : `c${at % 7}`)));
