@@ -65,7 +65,10 @@ const contactsOf = (...ids: number[]) =>
 
 it.each([
   ['a survivor of the last recovery', { lost: [1, 2, 3], fenced: [1, 2], contacts: contactsOf(3) }],
-  ['the source of a copy', { contacts: contactsOf(1, 2, 3), partitions: [PARTIAL] }],
+  [
+    'the source of a copy',
+    { lost: [1, 2, 3], contacts: contactsOf(1, 2, 3), partitions: [PARTIAL] },
+  ],
 ])('gives up %s only if --lost names it', async (_, differences) => {
   const confirmed: unknown[] = [];
   const respond: Respond = (_url, lost) => {

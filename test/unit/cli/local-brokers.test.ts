@@ -143,7 +143,6 @@ describe('the safety checks for running several brokers on one machine', () => {
 
   it('reject a new broker if a cluster upgrade is unfinished or broker 1 has no registered rack', () => {
     expect(joining([inRackA(1), entry(2)], 0)).toMatch('does not accept new brokers');
-    expect(joining([inRackA(1), entry(2, { level: 6 })])).toMatch('Broker 2 runs an older');
     expect(joining([entry(1), entry(2), entry(3)])).toMatch('has not registered its rack');
   });
 

@@ -255,8 +255,9 @@ describe('listener validation', () => {
       { 'advertised.host': 'broker:9092' },
       'advertised.host (broker.yaml) is broker:9092; remove the port, and set it in advertised.listeners or advertised.http.listeners.',
     ],
-  ])('rejects %j with a suggested fix', (settings, sentence) => {
-    expect(() => configOf(settings)).toThrow(new ConfigError(sentence));
+  ])('rejects %j with a suggested fix', (settings, message) => {
+    const rejection = expect.objectContaining({ name: ConfigError.name, message });
+    expect(() => configOf(settings)).toThrow(rejection);
   });
 
   it('accepts a listener.security.protocol.map that includes listener names that this broker does not use', () => {

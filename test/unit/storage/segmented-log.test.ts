@@ -69,6 +69,8 @@ describe('when a log is written', () => {
       'write 00000000000000000000.log',
       'sync 00000000000000000000.log',
       'syncDirectory log',
+      'open newest-00000000000000000000',
+      'syncDirectory log',
     ]);
     expect(recorder.persistedCalls).toEqual([{ position: position(256, 0), term: 1 }]);
   });

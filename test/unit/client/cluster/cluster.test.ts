@@ -4,6 +4,7 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { CreateSocket } from '../../../../src/client/connection/open-connection.ts';
 import type { ClientStatus, Producer } from '../../../../src/client/types.ts';
+import { ProblemError } from '../../../../src/model/problem.ts';
 import { sleep } from '../../../../src/platform/timers.ts';
 import { message, ProducerWorld, URLS } from '../producer/producer-world.ts';
 
@@ -172,7 +173,8 @@ describe('connecting', () => {
   });
 
   it('to the Kafka port by mistake fails with an error that does not repeat the hint to use http.port', async () => {
-    const createSocket = (): Promise<never> => Promise.reject(new Error('Use http.port.'));
+    const hungUp = new ProblemError({ message: 'Use http.port.', reason: 'hung-up' });
+    const createSocket = (): Promise<never> => Promise.reject(hungUp);
     const config = { brokers: ['b1:9092'], createSocket, retry: { retries: 0 } };
     const connecting = world.sim.run(world.kafka(config).producer().connect());
     await expect(connecting).rejects.toThrow(/Use http\.port\.$/);
