@@ -3,7 +3,8 @@
  * (metadata/metadata-feature-level.ts).
  */
 import type { BrokerApi } from '../api/broker-api.ts';
-import { listBrokers, listLoads } from '../broker/admin-operation-registry.ts';
+import { listBrokers } from '../broker/admin-operations/list-brokers.ts';
+import { listLoads } from '../broker/admin-operations/list-loads.ts';
 import { failuresIn, successesIn } from '../cluster/query-result.ts';
 import { showForming } from '../metadata/forming.ts';
 import { CliError } from './cli-error.ts';

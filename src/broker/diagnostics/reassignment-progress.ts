@@ -1,7 +1,7 @@
 /** Lists the partition reassignments that are in progress, and how far each has come. */
 import type { BrokerApi } from '../../api/broker-api.ts';
 import type { MovesNow } from '../../api/views/reassignments.ts';
-import { listMoves } from '../admin-operation-registry.ts';
+import { listMoves } from '../admin-operations/list-partition-reassignments.ts';
 import { progressOfMove } from '../../cluster/reassignments/reassignment-progress.ts';
 
 /**

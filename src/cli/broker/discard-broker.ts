@@ -2,7 +2,7 @@
 import { join, resolve } from 'node:path';
 import type { BrokerApi, TopicDescription } from '../../api/broker-api.ts';
 import { shellWord } from '../../base/shell-quoting.ts';
-import { listBrokers } from '../../broker/admin-operation-registry.ts';
+import { listBrokers } from '../../broker/admin-operations/list-brokers.ts';
 import { discardFiles } from '../../host/files/discard-files.ts';
 import {
   findOccupant,

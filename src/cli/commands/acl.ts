@@ -1,12 +1,10 @@
 /** `acl add`, `remove`, `list` and `why`: manage permissions with Kafka's ACL semantics. */
 import { Argument, type Command } from 'commander';
 import type { AccessDecision } from '../../broker/access-control/acl/access-query.ts';
-import {
-  createAcls,
-  deleteAcls,
-  explainAccess,
-  listAcls,
-} from '../../broker/admin-operation-registry.ts';
+import { createAcls } from '../../broker/admin-operations/create-acls.ts';
+import { deleteAcls } from '../../broker/admin-operations/delete-acls.ts';
+import { explainAccess } from '../../broker/admin-operations/explain-authorization-decision.ts';
+import { listAcls } from '../../broker/admin-operations/list-acls.ts';
 import { showAcl, showRight, showTarget } from '../../broker/access-control/acl/format-acl.ts';
 import {
   denialFault,

@@ -4,7 +4,7 @@
  * broker's replicas elsewhere, and then remove it from the cluster.
  */
 import type { Command } from 'commander';
-import { setBrokerState } from '../../broker/admin-operation-registry.ts';
+import { setBrokerState } from '../../broker/admin-operations/set-broker-state.ts';
 import { leaveReason } from '../../metadata/reassignment-reasons.ts';
 import type { BrokerState } from '../../model/broker-decommission-status.ts';
 import { NODE_ID_MAX, nodeId, type NodeId } from '../../model/ids.ts';

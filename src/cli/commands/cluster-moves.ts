@@ -1,6 +1,6 @@
 /** `cluster balance`, `cluster moves` and `cluster upgrade`. */
 import type { Command } from 'commander';
-import { finalizeUpgrade } from '../../broker/admin-operation-registry.ts';
+import { finalizeUpgrade } from '../../broker/admin-operations/finalize-upgrade.ts';
 import { BALANCE_REASON } from '../../metadata/reassignment-reasons.ts';
 import { planBalance } from '../../metadata/plan-replica-balancing.ts';
 import { CliError } from '../cli-error.ts';

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { LostPartition, RecoveryPlan } from '../../api/recovery-plan.ts';
 import { showImportStall } from '../../api/views/archive-wait.ts';
 import { countOf, showDuration } from '../../base/format-units.ts';
-import { recoverCluster } from '../../broker/admin-operation-registry.ts';
+import { recoverCluster } from '../../broker/admin-operations/recover-cluster.ts';
 import { discardAdvice } from '../../model/discard-advice.ts';
 import { NODE_ID_MAX, nodeId, type NodeId } from '../../model/ids.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';

@@ -1,6 +1,7 @@
 /** `quota set`, `remove` and `list`: per-broker limits for users and client ids. */
 import { InvalidArgumentError, type Command } from 'commander';
-import { changeQuotas, listQuotas } from '../../broker/admin-operation-registry.ts';
+import { changeQuotas } from '../../broker/admin-operations/change-quotas.ts';
+import { listQuotas } from '../../broker/admin-operations/list-quotas.ts';
 import { WILDCARD } from '../../model/acl.ts';
 import {
   isQuotaLimit,

@@ -5,7 +5,8 @@
 import { InvalidArgumentError, type Command } from 'commander';
 import { shellOperand } from '../../base/shell-quoting.ts';
 import { countOf } from '../../base/format-units.ts';
-import { listMoves, movePartitions } from '../../broker/admin-operation-registry.ts';
+import { listMoves } from '../../broker/admin-operations/list-partition-reassignments.ts';
+import { movePartitions } from '../../broker/admin-operations/reassign-partitions.ts';
 import type { ReplicaPlacement } from '../../metadata/broker-loads.ts';
 import type { PlannedMove } from '../../metadata/plan-replica-balancing.ts';
 import { replicationReason } from '../../metadata/reassignment-reasons.ts';

@@ -2,7 +2,7 @@
 import { InvalidArgumentError, type Command } from 'commander';
 import type { BrokerApi, ListOffsetsRequest } from '../../api/broker-api.ts';
 import { countOf, showBytes } from '../../base/format-units.ts';
-import { deleteRecords } from '../../broker/admin-operation-registry.ts';
+import { deleteRecords } from '../../broker/admin-operations/delete-records.ts';
 import { partitionSizes } from '../../broker/admin-operations/describe-topic-sizes.ts';
 import { parsePosition } from '../../model/position.ts';
 import { protectionIn } from '../../model/protection.ts';

@@ -1,5 +1,7 @@
 import type { Command } from 'commander';
-import { changeUsers, listAcls, listUsers } from '../../broker/admin-operation-registry.ts';
+import { changeUsers } from '../../broker/admin-operations/alter-user-credentials.ts';
+import { listAcls } from '../../broker/admin-operations/list-acls.ts';
+import { listUsers } from '../../broker/admin-operations/list-users.ts';
 import { showAcl } from '../../broker/access-control/acl/format-acl.ts';
 import { showUser, type Acl } from '../../model/acl.ts';
 import { SCRAM_MECHANISMS, type UserEntry } from '../../model/scram-user-credentials.ts';

@@ -2,7 +2,8 @@
 import { open } from 'node:fs/promises';
 import { basename } from 'node:path';
 import type { BrokerApi, ClusterDescription } from '../../api/broker-api.ts';
-import { listBrokers, listMoves } from '../../broker/admin-operation-registry.ts';
+import { listBrokers } from '../../broker/admin-operations/list-brokers.ts';
+import { listMoves } from '../../broker/admin-operations/list-partition-reassignments.ts';
 import { partitionHistory } from '../../broker/admin-operations/partition-history.ts';
 import { describeSelf } from '../../broker/admin-operations/describe-local-broker.ts';
 import { brokerUrl } from '../../client/connection/broker-url.ts';

@@ -7,12 +7,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { BrokerApi } from '../../api/broker-api.ts';
 import { addressesOf, voterHostOf } from '../../cluster/advertised-addresses.ts';
-import {
-  listBrokers,
-  listMoves,
-  movePartitions,
-  registerBroker,
-} from '../../broker/admin-operation-registry.ts';
+import { listBrokers } from '../../broker/admin-operations/list-brokers.ts';
+import { listMoves } from '../../broker/admin-operations/list-partition-reassignments.ts';
+import { movePartitions } from '../../broker/admin-operations/reassign-partitions.ts';
+import { registerBroker } from '../../broker/admin-operations/register-broker.ts';
 import type { BrokerConfig } from '../../config/resolved-config.ts';
 import { MOVES_MAX } from '../../metadata/reassign-partitions.ts';
 import { isOwnTopic } from '../../model/topic-partition.ts';

@@ -4,8 +4,9 @@
  */
 import type { Command } from 'commander';
 import type { BrokerApi } from '../../api/broker-api.ts';
-import { listBrokers, listMoves, movePartitions } from '../../broker/admin-operation-registry.ts';
-import type { BrokerList } from '../../broker/admin-operations/list-brokers.ts';
+import { listMoves } from '../../broker/admin-operations/list-partition-reassignments.ts';
+import { movePartitions } from '../../broker/admin-operations/reassign-partitions.ts';
+import { listBrokers, type BrokerList } from '../../broker/admin-operations/list-brokers.ts';
 import type { ReplicaPlacement, EligibleBrokers } from '../../metadata/broker-loads.ts';
 import { ratePart } from '../../metadata/apply-reassignment-records.ts';
 import { wantedOf, type PlannedMove } from '../../metadata/plan-replica-balancing.ts';

@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { BrokerApi } from '../../api/broker-api.ts';
 import type { MoveProgress, MovingPartition } from '../../api/views/reassignments.ts';
 import { countOf } from '../../base/format-units.ts';
-import { listMoves } from '../../broker/admin-operation-registry.ts';
+import { listMoves } from '../../broker/admin-operations/list-partition-reassignments.ts';
 import { progressOfMove } from '../../cluster/reassignments/reassignment-progress.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
 import { CliError } from '../cli-error.ts';

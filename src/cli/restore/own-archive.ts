@@ -1,6 +1,7 @@
 /** A restore of one topic usually reads the cluster's own archive, whose location the brokers know. */
 import type { BrokerApi } from '../../api/broker-api.ts';
-import { brokerSettings, listLoads } from '../../broker/admin-operation-registry.ts';
+import { brokerSettings } from '../../broker/admin-operations/describe-broker-settings.ts';
+import { listLoads } from '../../broker/admin-operations/list-loads.ts';
 import { successesIn } from '../../cluster/query-result.ts';
 import { CliError } from '../cli-error.ts';
 import { unlessRefused } from '../connect/retry-rules.ts';

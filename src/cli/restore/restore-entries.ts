@@ -10,17 +10,14 @@ import {
   findCredential,
   listUsers as usersIn,
 } from '../../broker/access-control/users/user-entries.ts';
-import {
-  changeGroupConfigs,
-  changeQuotas,
-  changeUsers,
-  createAcls,
-  listAcls,
-  listConfiguredGroups,
-  listQuotas,
-  listUsers,
-  markAccessRestore,
-} from '../../broker/admin-operation-registry.ts';
+import { changeGroupConfigs, listConfiguredGroups } from '../../broker/admin-operations/group-configs.ts';
+import { changeQuotas } from '../../broker/admin-operations/change-quotas.ts';
+import { changeUsers } from '../../broker/admin-operations/alter-user-credentials.ts';
+import { createAcls } from '../../broker/admin-operations/create-acls.ts';
+import { listAcls } from '../../broker/admin-operations/list-acls.ts';
+import { listQuotas } from '../../broker/admin-operations/list-quotas.ts';
+import { listUsers } from '../../broker/admin-operations/list-users.ts';
+import { markAccessRestore } from '../../broker/admin-operations/restore.ts';
 import { groupsWithConfigs, ownGroupConfigs } from '../../metadata/group-configs.ts';
 import type { MetadataImage } from '../../metadata/metadata-image.ts';
 import { isBrokerError } from '../connect/retry-rules.ts';

@@ -3,7 +3,8 @@
  * restore resumes at its log end offset.
  */
 import { isAfterCut, type PartitionCut } from '../../features/archive/format/transaction-cut.ts';
-import { deleteRecords, importRecords } from '../../broker/admin-operation-registry.ts';
+import { deleteRecords } from '../../broker/admin-operations/delete-records.ts';
+import { importRecords } from '../../broker/admin-operations/restore.ts';
 import type { BatchPart } from '../../cluster/replicas/partial-batches.ts';
 import { offsetAfterRestore, STREAMS_CONFIG } from '../../metadata/durable-stream-topics.ts';
 import { BrokerError } from '../../model/errors.ts';

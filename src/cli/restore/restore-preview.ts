@@ -16,7 +16,7 @@ import {
 import { isNameTaken, withFreeName } from './taken-name.ts';
 import { gapOf } from './undo.ts';
 import { countOmitted, findRestorePoint, warnOfRestorePoint } from './restore-point.ts';
-import { beginRestore } from '../../broker/admin-operation-registry.ts';
+import { beginRestore } from '../../broker/admin-operations/restore.ts';
 import { isBrokerError } from '../connect/retry-rules.ts';
 import { needsAccess, NO_ACCESS, previewAccess, type AddedAccess } from './restore-entries.ts';
 

@@ -1,5 +1,5 @@
 /** Replays the archive of the internal schedule topic, and schedules its pending records again. */
-import { scheduleRecords } from '../../broker/admin-operation-registry.ts';
+import { scheduleRecords } from '../../broker/admin-operations/scheduled-records.ts';
 import {
   decodeClaim,
   decodeStored,

@@ -8,7 +8,7 @@ import { ArchiveDamage } from '../../features/archive/format/stored-partition.ts
 import { messageOf } from '../../base/error-message.ts';
 import { isUuidText } from '../../base/kafka-uuid-base64url.ts';
 import { mapConcurrently } from '../../base/map-concurrently.ts';
-import { beginRestore, finishRestore } from '../../broker/admin-operation-registry.ts';
+import { beginRestore, finishRestore } from '../../broker/admin-operations/restore.ts';
 import { isRestoring } from '../../metadata/archive-entries.ts';
 import { targetOf } from '../../metadata/apply-reassignment-records.ts';
 import { DELETE_ENABLE } from '../../model/protection.ts';

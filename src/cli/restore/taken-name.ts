@@ -2,7 +2,8 @@
 import type { BrokerApi, TopicDescription } from '../../api/broker-api.ts';
 import { countOf } from '../../base/format-units.ts';
 import { shellOperand } from '../../base/shell-quoting.ts';
-import { beginRestore, deleteForUndo } from '../../broker/admin-operation-registry.ts';
+import { beginRestore } from '../../broker/admin-operations/restore.ts';
+import { deleteForUndo } from '../../broker/admin-operations/deleted-topics.ts';
 import { undoCommandOf } from '../../metadata/deleted-topics.ts';
 import { STREAMS_CONFIG } from '../../metadata/durable-stream-topics.ts';
 import { BrokerError } from '../../model/errors.ts';

@@ -1,11 +1,8 @@
 /** Finds out, without changing anything, whether an undo would fail after it has replaced a topic. */
 import { mapConcurrently } from '../../base/map-concurrently.ts';
-import {
-  beginRestore,
-  cancelScheduled,
-  flushArchive,
-  listScheduled,
-} from '../../broker/admin-operation-registry.ts';
+import { beginRestore } from '../../broker/admin-operations/restore.ts';
+import { cancelScheduled, listScheduled } from '../../broker/admin-operations/scheduled-records.ts';
+import { flushArchive } from '../../broker/admin-operations/flush-archive.ts';
 import { planGroups } from '../../features/archive/format/safe-offsets.ts';
 import { isBrokerError, unlessRefused } from '../connect/retry-rules.ts';
 import type { RestoreJob } from './restore-context.ts';

@@ -1,11 +1,9 @@
 /** What `topic delete` and `topic trim` say about getting the records back. */
 import type { BrokerApi } from '../../api/broker-api.ts';
 import { shellOperand } from '../../base/shell-quoting.ts';
-import {
-  describeDeletedTopic,
-  flushArchive,
-  listLoads,
-} from '../../broker/admin-operation-registry.ts';
+import { describeDeletedTopic } from '../../broker/admin-operations/deleted-topics.ts';
+import { flushArchive } from '../../broker/admin-operations/flush-archive.ts';
+import { listLoads } from '../../broker/admin-operations/list-loads.ts';
 import type { LastUpload } from '../../metadata/archive-entries.ts';
 import { isBrokerError, unlessRefused } from '../connect/retry-rules.ts';
 
