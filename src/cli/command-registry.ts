@@ -2,7 +2,8 @@ import { Command } from 'commander';
 import { readFileSync } from 'node:fs';
 import { withCommandName } from './output/command-name.ts';
 
-type Register = (program: Command) => void;
+/** May leave out the subcommands other than `subcommand`. */
+type Register = (program: Command, subcommand?: string) => void | Promise<void>;
 
 /**
  * The CLI commands, grouped and ordered as in the `--help` output. Each command is loaded lazily,
@@ -69,7 +70,7 @@ If something is wrong: npx flotilla doctor`;
  * names none. Commander throws CommanderError instead of printing and exiting, so that
  * render-error.ts handles all errors.
  */
-export async function buildProgram(first?: string): Promise<Command> {
+export async function buildProgram(first?: string, second?: string): Promise<Command> {
   const program = new Command('flotilla')
     .description('A Kafka-style replicated log: every partition is a Raft group.')
     .version(readVersion(), '-V, --version')
@@ -78,15 +79,20 @@ export async function buildProgram(first?: string): Promise<Command> {
     .addHelpText('after', () => withCommandName(FIRST_STEPS))
     .exitOverride()
     .configureOutput({ outputError: () => undefined });
+  if (first === '-V' || first === '--version') return program;
   const groups = Object.entries(COMMAND_GROUPS);
   const named = groups.find(([, commands]) => Object.hasOwn(commands, first ?? ''));
   if (named !== undefined) {
-    (await named[1][first!]!())(program);
+    const register = await named[1][first!]!();
+    await register(program, second);
     return program;
   }
   for (const [heading, commands] of groups) {
     program.commandsGroup(`${heading}:`);
-    for (const load of Object.values(commands)) (await load())(program);
+    for (const load of Object.values(commands)) {
+      const register = await load();
+      await register(program);
+    }
   }
   program.helpCommand('help [command]', 'show help for a command');
   return program;

@@ -16,4 +16,11 @@ if (poolSize !== undefined) process.env['UV_THREADPOOL_SIZE'] = String(poolSize)
 // Source maps are off by default, because they cost a broker 10 MB and slow its start.
 if (process.env['FLOTILLA_DEBUG'] === '1') process.setSourceMapsEnabled(true);
 
+// Node's default place is in the temporary directory, where another user could plant code. A broker
+// starts too rarely to gain from the cache, except as a child of `flotilla dev`.
+if (process.env['HOME'] && process.argv[2] !== 'broker') {
+  const cache = (process.env['NODE_COMPILE_CACHE'] ??= `${process.env['HOME']}/.cache/flotilla`);
+  process.getBuiltinModule('node:module').enableCompileCache(cache);
+}
+
 await import('./run-command.ts');

@@ -7,7 +7,7 @@ import { isOutputPending, OutputClosed, printLines } from './output/stdout.ts';
 
 async function main(): Promise<number> {
   const words = process.argv.slice(2);
-  const program = await buildProgram(words[0]);
+  const program = await buildProgram(words[0], words[1]);
   try {
     await program.parseAsync(process.argv);
     return Number(process.exitCode ?? 0);

@@ -4,7 +4,7 @@
  * override earlier ones, and the origin of each value is recorded.
  */
 import { isLoopback } from './classify-listener-addresses.ts';
-import { ConfigError, type ConfigLayer, DEFAULT_ORIGIN, oneLine, yamlLayer } from './layers.ts';
+import { ConfigError, type ConfigLayer, DEFAULT_ORIGIN, oneLine } from './layers.ts';
 import { refuseIdleProtection } from './ineffective-settings.ts';
 import { checkListeners, loginsOf } from './listeners.ts';
 import {
@@ -16,9 +16,10 @@ import {
 } from './memory-shares.ts';
 import { showUrl } from './validate-sasl-settings.ts';
 import { rangeOf, readSetting, showValue } from './setting-definition.ts';
-import { type BrokerConfig, camelCase, configValue } from './resolved-config.ts';
+import { batchFrameSetting, type BrokerConfig, camelCase, configValue } from './resolved-config.ts';
 import { type SettingName, SETTING_NAMES, SETTINGS } from './settings.ts';
 import { adviceOn } from './unknown-settings.ts';
+import { yamlLayer } from './yaml-layer.ts';
 
 export {
   ConfigError,
@@ -162,21 +163,6 @@ function refuseUnknownPeers({ peerHost, peerSsl, allowUnauthenticated, origins }
   throw new ConfigError(
     `peer.host (${origins['peer.host']}) is ${peerHost}, where other machines could pose as brokers; set peer.ssl: required, or, if you trust the network, allow.unauthenticated: true.`,
   );
-}
-
-/**
- * Returns the name of the setting that caps the size of a batch. There are three candidates: the
- * frame size limits for WebSocket clients, for Kafka clients, and between brokers.
- *
- * A batch can arrive through either kind of client, so the larger client limit applies. But the
- * batch must also be replicated, so the inter-broker limit applies if it is lower than that.
- */
-export function batchFrameSetting(config: BrokerConfig): SettingName {
-  const { frameMaxBytes, socketRequestMaxBytes, peerFrameMaxBytes } = config;
-  const isKafkaMore = socketRequestMaxBytes > frameMaxBytes;
-  const fromClients = Math.max(frameMaxBytes, socketRequestMaxBytes);
-  if (peerFrameMaxBytes <= fromClients) return 'peer.frame.max.bytes';
-  return isKafkaMore ? 'socket.request.max.bytes' : 'frame.max.bytes';
 }
 
 /**

@@ -30,3 +30,18 @@ export function configValue(config: BrokerConfig, name: SettingName): unknown {
 export function camelCase(name: string): string {
   return name.replaceAll(/\.([a-z])/g, (_, letter: string) => letter.toUpperCase());
 }
+
+/**
+ * Returns the name of the setting that caps the size of a batch. There are three candidates: the
+ * frame size limits for WebSocket clients, for Kafka clients, and between brokers.
+ *
+ * A batch can arrive through either kind of client, so the larger client limit applies. But the
+ * batch must also be replicated, so the inter-broker limit applies if it is lower than that.
+ */
+export function batchFrameSetting(config: BrokerConfig): SettingName {
+  const { frameMaxBytes, socketRequestMaxBytes, peerFrameMaxBytes } = config;
+  const isKafkaMore = socketRequestMaxBytes > frameMaxBytes;
+  const fromClients = Math.max(frameMaxBytes, socketRequestMaxBytes);
+  if (peerFrameMaxBytes <= fromClients) return 'peer.frame.max.bytes';
+  return isKafkaMore ? 'socket.request.max.bytes' : 'frame.max.bytes';
+}

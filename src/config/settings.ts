@@ -3,6 +3,7 @@
  * Flotilla's own names follow Kafka's convention of ending with the unit.
  */
 import { z } from 'zod';
+import { FRAME_BYTES_DEFAULT } from '../model/frame-size.ts';
 import { ARCHIVE_SETTINGS } from './archive-settings.ts';
 import { GROUP_KIND_SETTINGS } from './group-settings.ts';
 import { LOG_SETTINGS } from './log-storage-settings.ts';
@@ -497,7 +498,7 @@ export const SETTINGS = {
   },
   'frame.max.bytes': {
     schema: bytes,
-    default: 8 * MIB,
+    default: FRAME_BYTES_DEFAULT,
     unit: 'bytes',
     doc: 'The largest frame that a client may send over a WebSocket, and the largest HTTP request body.',
   },

@@ -1,5 +1,5 @@
 /** Validates and describes group configs. */
-import { DEFAULT_ORIGIN } from '../config/broker-config.ts';
+import { DEFAULT_ORIGIN } from '../config/layers.ts';
 import { nearestName } from '../base/nearest-name.ts';
 import { readSetting, showValue } from '../config/setting-definition.ts';
 import { type BrokerConfig, configValue } from '../config/resolved-config.ts';

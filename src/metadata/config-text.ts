@@ -5,10 +5,9 @@
  * value that older versions cannot read is stored as the nearest value that every version can read.
  * All other values are stored as the user wrote them.
  */
-import { batchFrameSetting } from '../config/broker-config.ts';
 import { javaDouble, javaLong } from '../config/parse-java-numbers.ts';
 import { boundsOf, kindOf, type Setting } from '../config/setting-definition.ts';
-import { type BrokerConfig, configValue } from '../config/resolved-config.ts';
+import { batchFrameSetting, type BrokerConfig, configValue } from '../config/resolved-config.ts';
 
 const INT32_MAX = 2n ** 31n - 1n;
 const PLAIN_INTEGER = /^[+-]?\d{1,19}$/;

@@ -6,7 +6,7 @@
  * configurations. DescribeConfigs reports that these configs have no effect.
  */
 import { z } from 'zod';
-import { DEFAULT_ORIGIN } from '../config/broker-config.ts';
+import { DEFAULT_ORIGIN } from '../config/layers.ts';
 import {
   type BrokerConfig,
   configValue,

@@ -4,7 +4,11 @@
 import { Option, type Command } from 'commander';
 import { countOf, showBytes, showDuration } from '../../base/format-units.ts';
 import { listLoads } from '../../broker/admin-operations/list-loads.ts';
-import { repairArchive, resetArchive, resetBucket } from '../../broker/admin-operations/reset-archive.ts';
+import {
+  repairArchive,
+  resetArchive,
+  resetBucket,
+} from '../../broker/admin-operations/reset-archive.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import type { ObjectStore } from '../../platform/object-store.ts';
 import { parseTopicPartition } from '../option-value-parsers.ts';

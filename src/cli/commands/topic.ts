@@ -24,13 +24,10 @@ import {
 } from '../output-options.ts';
 import { printNotice, writeOutput } from '../output/stdout.ts';
 import { renderJson, renderTable, type Column } from '../output/table.ts';
-import { checkUndo, prepareUndo } from '../restore/undo.ts';
 import { protectedError, protectionOf } from '../protection.ts';
 import { findTopic } from '../find-topic.ts';
 import { COMPACTION_COLUMNS, compactionRows, isCompacted } from '../format-compaction-progress.ts';
 import { LEADER_COLUMNS, type LeaderRow } from './leaders.ts';
-import { registerTopicMoves } from './topic-reassign.ts';
-import { registerTrim } from './topic-trim.ts';
 import {
   partitionSizes,
   type PartitionSize,
@@ -56,16 +53,18 @@ const PARTITION_COLUMNS: readonly Column<LeaderRow & ReturnType<typeof withSize>
   },
 ];
 
-export function registerTopic(program: Command): void {
+export async function registerTopic(program: Command, subcommand?: string): Promise<void> {
   const topic = program.command('topic').description('create, inspect and change topics');
   registerCreate(topic);
   registerList(topic);
   registerDescribe(topic);
   registerDelete(topic);
-  registerTrim(topic);
   registerAddPartitions(topic);
   registerConfig(topic);
-  registerTopicMoves(topic);
+  // The others load the controller's planning code and all settings.
+  if (topic.commands.some((command) => command.name() === subcommand)) return;
+  (await import('./topic-trim.ts')).registerTrim(topic);
+  (await import('./topic-reassign.ts')).registerTopicMoves(topic);
 }
 
 function registerCreate(topic: Command): void {
@@ -237,6 +236,7 @@ function registerDelete(topic: Command): void {
     if (protection !== undefined) throw protectedError(name, protection);
     const what = `topic ${name} with its ${countOf(partitions.length, 'partition')}`;
     const all = partitions.map(({ partition }) => partition);
+    const { checkUndo, prepareUndo } = await import('../restore/undo.ts');
     printNotice(
       await readFromCluster(options, (broker) => prepareUndo(broker, name, all, 'delete')),
     );
@@ -313,6 +313,7 @@ async function questionFor(
   const { describeLoss } = await import('../record-loss.ts');
   const loss = await describeLoss(broker, name, changes);
   if (loss === undefined) return undefined;
+  const { prepareUndo } = await import('../restore/undo.ts');
   printNotice(await prepareUndo(broker, name, all, 'trim'));
   return `In topic ${name}, this ${loss}. Change it?`;
 }

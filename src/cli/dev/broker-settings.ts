@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { textOf } from '../../base/decode-text.ts';
 import { resolveBrokerConfig, type ConfigLayer } from '../../config/broker-config.ts';
-import { yamlLayer } from '../../config/layers.ts';
+import { yamlLayer } from '../../config/yaml-layer.ts';
 import type { SettingName } from '../../config/settings.ts';
 import { memoryOfEach } from '../../nodejs/available-memory.ts';
 import { CliError } from '../cli-error.ts';

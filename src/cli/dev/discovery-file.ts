@@ -6,8 +6,7 @@
  * from an untrusted source. The file is therefore used only if this user or root owns it and all
  * listed brokers are local.
  */
-import { readJsonSync, removeSync, writeJsonSync } from 'fs-extra/esm';
-import { renameSync, statSync } from 'node:fs';
+import { readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isLoopback } from '../../config/classify-listener-addresses.ts';
 import { CliError } from '../cli-error.ts';
@@ -25,8 +24,7 @@ export function refuseForeignFile(directory: string): void {
   const path = join(directory, FILE);
   // A power cut can leave our own file empty.
   if ((statSync(path, { throwIfNoEntry: false })?.size ?? 0) === 0) return;
-  const found = readJsonSync(path, { throws: false }) as Partial<RunningDev> | null;
-  if (typeof found?.controlPath === 'string') return;
+  if (typeof parseFile(path)?.controlPath === 'string') return;
   throw new CliError(
     `${path} was not written by "flotilla dev", which needs that name.`,
     'choose another directory with --data.',
@@ -35,12 +33,12 @@ export function refuseForeignFile(directory: string): void {
 
 export function writeRunningDev(directory: string, running: RunningDev): void {
   const path = join(directory, FILE);
-  writeJsonSync(`${path}.new`, running, { spaces: 2 });
+  writeFileSync(`${path}.new`, `${JSON.stringify(running, undefined, 2)}\n`);
   renameSync(`${path}.new`, path);
 }
 
 export function removeRunningDev(directory: string): void {
-  removeSync(join(directory, FILE));
+  rmSync(join(directory, FILE), { force: true });
 }
 
 /** Returns undefined if the file is missing, stale or untrusted. */
@@ -48,11 +46,20 @@ export function readRunningDev(directory: string): RunningDev | undefined {
   const path = join(directory, FILE);
   try {
     if (!isOwn(path)) return undefined;
-    const running = readJsonSync(path) as RunningDev;
-    if (!Array.isArray(running.brokers) || typeof running.controlPath !== 'string')
+    const running = parseFile(path);
+    if (!Array.isArray(running?.brokers) || typeof running.controlPath !== 'string')
       return undefined;
     if (!running.brokers.every(({ url }) => isHere(url))) return undefined;
     return isAlive(running.pid) ? running : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Every command reads this file, and loading fs-extra for it would take as long as starting Node. */
+function parseFile(path: string): RunningDev | undefined {
+  try {
+    return JSON.parse(readFileSync(path, 'utf8')) as RunningDev;
   } catch {
     return undefined;
   }

@@ -2,7 +2,7 @@
 import type { Acks } from '../../api/broker-api.ts';
 import { countOf, showBytes, showCount } from '../../base/format-units.ts';
 import { shellOperand } from '../../base/shell-quoting.ts';
-import { SETTINGS } from '../../config/settings.ts';
+import { FRAME_BYTES_DEFAULT } from '../../model/frame-size.ts';
 import { problemOf } from '../../model/problem.ts';
 
 export interface RejectedBatch {
@@ -185,7 +185,7 @@ export function largerLimitAdvice(topic: string, sizeBytes: number): string {
   const mib = mibFor(sizeBytes);
   if (mib === MESSAGE_MIB_MAX)
     return `max.message.bytes must be below ${mib} MiB, so split the record.`;
-  const exceedsFrame = mib * MIB > SETTINGS['frame.max.bytes'].default;
+  const exceedsFrame = mib * MIB > FRAME_BYTES_DEFAULT;
   const also = exceedsFrame ? "the brokers' frame.max.bytes and " : '';
   const words = shellOperand(topic, `--set max.message.bytes=${mib}MiB`);
   return `To allow a record of ${showBytes(sizeBytes)}, raise ${also}the topic's max.message.bytes: npx flotilla topic config ${words}`;

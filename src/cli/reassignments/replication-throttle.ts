@@ -3,7 +3,10 @@ import { InvalidArgumentError } from 'commander';
 import type { MoveProgress, MovingPartition } from '../../api/views/reassignments.ts';
 import { countOf, showBytes } from '../../base/format-units.ts';
 import { listMoves } from '../../broker/admin-operations/list-partition-reassignments.ts';
-import { movePartitions, type MoveOptions as Settings } from '../../broker/admin-operations/reassign-partitions.ts';
+import {
+  movePartitions,
+  type MoveOptions as Settings,
+} from '../../broker/admin-operations/reassign-partitions.ts';
 import type { CopyRate } from '../../model/replication-throttle-rate.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import { changeCluster, printStep, type ReadingOptions } from '../output-options.ts';

@@ -10,7 +10,10 @@ import {
   findCredential,
   listUsers as usersIn,
 } from '../../broker/access-control/users/user-entries.ts';
-import { changeGroupConfigs, listConfiguredGroups } from '../../broker/admin-operations/group-configs.ts';
+import {
+  changeGroupConfigs,
+  listConfiguredGroups,
+} from '../../broker/admin-operations/group-configs.ts';
 import { changeQuotas } from '../../broker/admin-operations/change-quotas.ts';
 import { changeUsers } from '../../broker/admin-operations/alter-user-credentials.ts';
 import { createAcls } from '../../broker/admin-operations/create-acls.ts';

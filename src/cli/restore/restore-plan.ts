@@ -20,7 +20,10 @@ import type { ArchivedTopic, RestoreJob } from './restore-context.ts';
 import { headAt, requireRestorableTime } from './restore-time.ts';
 import { readTargetDefaults, topicConfigsOf } from './topic-configs.ts';
 import { unlessRefused } from '../connect/retry-rules.ts';
-import { describeDeletedTopic, type DeletionDescription } from '../../broker/admin-operations/deleted-topics.ts';
+import {
+  describeDeletedTopic,
+  type DeletionDescription,
+} from '../../broker/admin-operations/deleted-topics.ts';
 import { beginRestore } from '../../broker/admin-operations/restore.ts';
 import { uuid } from '../../model/ids.ts';
 

@@ -1,7 +1,9 @@
 // Goal: the CLI ships as a few bundled files, which load their libraries from node_modules. Method:
 // inspects the build that all tests use.
-import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { mkdtempDisposableSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
+import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
 import { builtCommand, ROOT } from '../../support/built-command.ts';
@@ -18,6 +20,32 @@ it('the bundled CLI is executable, and has its helper scripts next to it', () =>
   expect(readdirSync(directory)).toEqual(
     expect.arrayContaining(['main.js', 'replica.js', 'tcp-sink.js']),
   );
+});
+
+const PRINT_IMPORTS = `data:text/javascript,
+  process.getBuiltinModule('node:module').registerHooks({
+    resolve: (name, context, next) => (console.error(name), next(name, context)),
+  })`;
+
+it.each(['--version', 'topic list --help', 'produce --help', 'consume --help', 'leaders --help'])(
+  'flotilla %s loads none of the libraries that only brokers need',
+  (words) => {
+    const args = ['--import', PRINT_IMPORTS, command, ...words.split(' ')];
+    const imported = spawnSync(process.execPath, args, { encoding: 'utf8' }).stderr.split('\n');
+    expect(imported).toContain('commander');
+    expect(imported.filter((name) => /^(zod|yaml|fs-extra|pino)\b/.test(name))).toEqual([]);
+  },
+);
+
+it('commands keep compiled code in the home directory, and work if they cannot', () => {
+  using home = mkdtempDisposableSync(join(tmpdir(), 'flotilla-home-'));
+  for (const HOME of [home.path, '/dev/null']) {
+    expect(spawnSync(process.execPath, [command, '-V'], { env: { HOME } })).toMatchObject({
+      status: 0,
+      stderr: Buffer.of(),
+    });
+  }
+  expect(readdirSync(join(home.path, '.cache/flotilla'))).toHaveLength(1);
 });
 
 it('the bundled CLI contains no other package than fzstd', () => {
