@@ -1,12 +1,14 @@
 /** The frame around every page: navigation, search and connection status. */
-import { useSignal, useSignalEffect } from '@preact/signals';
+import { useComputed, useSignal } from '@preact/signals';
 import type { ComponentType } from 'preact';
+import { useLayoutEffect } from 'preact/hooks';
 import { Failure, Loading } from './components/states.tsx';
 import { ConnectionState, Interruption } from './connection-status-indicator.tsx';
 import { link } from './broker-client/broker-connection.ts';
+import { useView } from './broker-client/use-api-subscription.ts';
 import { LoginPage } from './login-page.tsx';
 import { PAGES, type PageEntry } from './page-routes.ts';
-import { namesIn } from './path-parameters.ts';
+import { decode, namesIn } from './path-parameters.ts';
 import { path } from './router.ts';
 import { SearchButton } from './search-button.tsx';
 
@@ -74,24 +76,37 @@ function Navigation() {
 const loaded = new Map<PageEntry, ComponentType<Readonly<Record<string, string>>>>();
 
 function CurrentPage() {
-  const address = path.value;
+  const view = useView('/v1/cluster');
+  const isForbidden = useComputed(() => view.value.error?.name === 'CLUSTER_AUTHORIZATION_FAILED');
+  // The front page of a user who may not describe the cluster is the list of their topics.
+  if (path.value !== '/' || !isForbidden.value) {
+    return <LazyPage address={path.value} />;
+  }
+  return (
+    <>
+      <p class="quiet">You do not have permission to see the cluster's overview.</p>
+      <LazyPage address="/topics" />
+    </>
+  );
+}
+
+function LazyPage({ address }: { readonly address: string }) {
   const page = PAGES.find((one) => namesIn(one.path, address) !== undefined);
   const failure = useSignal<string | undefined>(undefined);
   const count = useSignal(loaded.size);
-  useSignalEffect(() => {
-    const wanted = PAGES.find((one) => namesIn(one.path, path.value) !== undefined);
-    document.title = titleOf(path.value);
+  useLayoutEffect(() => {
+    document.title = `${page?.path === address ? page.inNavigation : decode(address.slice(1))} · Flotilla`;
     scrollTo(0, 0);
     failure.value = undefined;
-    if (wanted === undefined || loaded.has(wanted)) return;
-    wanted.load().then(
+    if (page === undefined || loaded.has(page)) return;
+    page.load().then(
       (component) => {
-        loaded.set(wanted, component as never);
+        loaded.set(page, component as never);
         count.value = loaded.size;
       },
       (error: Error) => (failure.value = error.message),
     );
-  });
+  }, [address]);
   if (page === undefined) {
     return (
       <div class="state">
@@ -107,10 +122,4 @@ function CurrentPage() {
   }
   const Page = count.value >= 0 ? loaded.get(page) : undefined;
   return Page === undefined ? <Loading /> : <Page key={address} {...namesIn(page.path, address)} />;
-}
-
-function titleOf(address: string): string {
-  const page = PAGES.find((one) => one.path === address);
-  const words = page?.inNavigation ?? decodeURIComponent(address.slice(1));
-  return `${words} · Flotilla`;
 }

@@ -1,7 +1,8 @@
 /** Shows whether the page is connected to the broker, and so whether its data is live. */
+import { signal } from '@preact/signals';
 import { Button } from './components/button.tsx';
 import { Age } from './components/time.tsx';
-import { link, openNow } from './broker-client/broker-connection.ts';
+import { link, logOut, openNow, user } from './broker-client/broker-connection.ts';
 import { useView } from './broker-client/use-api-subscription.ts';
 import type { ClusterView } from './response-types.ts';
 
@@ -12,15 +13,20 @@ const LABELS = {
   lost: 'Disconnected',
 };
 
+const hasLogoutFailed = signal(false);
+
 export function ConnectionState() {
-  const now = link.value;
-  const user = now.state === 'open' ? now.connection.hello.user : undefined;
+  const { state } = link.value;
+  const leave = async (): Promise<void> => void (hasLogoutFailed.value = !(await logOut()));
   return (
-    <span class={`connection ${now.state}`} role="status">
-      <span aria-hidden="true" class="dot" />
-      {LABELS[now.state]}
-      {user !== undefined && <span class="user">{user}</span>}
-    </span>
+    <>
+      <span class={`connection ${state}`} role="status">
+        <span aria-hidden="true" class="dot" />
+        {LABELS[state]}
+        {user.value !== undefined && <span class="user">{user.value}</span>}
+      </span>
+      {user.value !== undefined && <Button onClick={() => void leave()}>Log out</Button>}
+    </>
   );
 }
 
@@ -35,16 +41,24 @@ export function Interruption() {
     ({ nodeId, httpPort }) => nodeId !== cluster?.nodeId && httpPort > 0,
   );
   const isDraining = now.state === 'open' && now.isDraining;
-  if (now.state !== 'lost' && !isDraining) return null;
+  if (now.state !== 'lost' && !isDraining && !hasLogoutFailed.value) return null;
   return (
     <div class="interruption" role="alert">
+      {hasLogoutFailed.value && (
+        <b>
+          You are still logged in, because the broker did not answer. Try again, or clear this
+          site's cookies.
+        </b>
+      )}
       {now.state === 'lost' ? (
         <span>
           The connection was lost <Age ms={now.sinceMs} /> ({now.reason.replace(/\.$/, '')}). This
           page shows the last known state and is trying to reconnect.
         </span>
       ) : (
-        <span>This broker is shutting down. This page will reconnect when it is back.</span>
+        isDraining && (
+          <span>This broker is shutting down. This page will reconnect when it is back.</span>
+        )
       )}
       {cluster !== undefined && others.length > 0 && (
         <span>

@@ -1,7 +1,8 @@
 /** The login form for listeners that require one. Certificate and cookie logins do not need it. */
 import { useSignal } from '@preact/signals';
+import { passwordLogins } from '../client/login/password-logins.ts';
 import { Button } from './components/button.tsx';
-import { brokerUrl, link, logIn } from './broker-client/broker-connection.ts';
+import { link, logIn, requestLogin } from './broker-client/broker-connection.ts';
 
 export function LoginPage() {
   const now = link.value;
@@ -14,10 +15,7 @@ export function LoginPage() {
     const field = (name: string): string => fields.get(name) as string;
     isBusy.value = true;
     if (withToken.value) await logInWith(field('token'));
-    else {
-      const [username, password] = [field('user'), field('password')];
-      await logIn({ sasl: { mechanism: 'scram-sha-256', username, password } });
-    }
+    else await logIn(passwordLogins(field('user'), field('password')));
     isBusy.value = false;
   };
   return (
@@ -60,7 +58,6 @@ export function LoginPage() {
  * another login.
  */
 async function logInWith(token: string): Promise<void> {
-  const headers = { authorization: `Bearer ${token}` };
-  await fetch(new URL('v1/login', brokerUrl), { method: 'POST', headers }).catch(() => undefined);
-  await logIn({ getToken: () => token });
+  await requestLogin({ method: 'POST', headers: { authorization: `Bearer ${token}` } });
+  await logIn([{ getToken: () => token }]);
 }

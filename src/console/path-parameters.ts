@@ -22,7 +22,8 @@ export function namesIn(pattern: string, of: string): Readonly<Record<string, st
   return names;
 }
 
-function decode(text: string): string {
+/** Leaves text as it is if it is not valid percent-encoding, such as `100%`. */
+export function decode(text: string): string {
   try {
     return decodeURIComponent(text);
   } catch {

@@ -29,6 +29,7 @@ export type ErrorReason =
   | 'other-user'
   /** A broker whose metadata may be out of date has rejected a password. */
   | 'stale-password'
+  | 'mechanism-not-offered'
   | 'broker-removed'
   /** A schedule request has overtaken an earlier one with its key. */
   | 'out-of-order'

@@ -17,7 +17,8 @@ import { addReadingOptions, readFromCluster, type ReadingOptions } from '../outp
 import { printNotice, writeOutput } from '../output/stdout.ts';
 import { withCommandName } from '../output/command-name.ts';
 import { renderJson, renderTable, type Column, oneLine } from '../output/table.ts';
-import { ConnectionFactory, isLoginRejected } from '../connect/connection-factory.ts';
+import { isLoginRejected } from '../../client/login/password-logins.ts';
+import { ConnectionFactory } from '../connect/connection-factory.ts';
 import { objectionTo, requireLost, unfencedOf, type Identify } from '../lost-brokers.ts';
 import { endBySignal } from '../../nodejs/exit-by-signal.ts';
 import { messageOf } from '../../base/error-message.ts';

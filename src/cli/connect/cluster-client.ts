@@ -9,7 +9,7 @@ import { systemClock } from '../../client/system-clock.ts';
 import { withTimeout } from '../../platform/timers.ts';
 import { CliError } from '../cli-error.ts';
 import type { ClusterAt } from './connect-to-cluster.ts';
-import { isLoginRejected } from './connection-factory.ts';
+import { isLoginRejected } from '../../client/login/password-logins.ts';
 import { ISOLATION_ERRORS, reachesController } from '../../api/broker-choice.ts';
 import { NoBrokerReachable } from './no-broker-reachable.ts';
 import { isBrokerError } from './retry-rules.ts';

@@ -1,4 +1,5 @@
 import type { FlotillaConnection } from '../../client/connection/open-connection.ts';
+import { tryLogins } from '../../client/login/password-logins.ts';
 import type { LoginOptions } from '../../client/types/authentication-options.ts';
 import type { ClusterAt } from './connect-to-cluster.ts';
 import { loginsOf, type LoginFlags } from './read-credentials.ts';
@@ -37,19 +38,9 @@ export class ConnectionFactory {
   ): Promise<FlotillaConnection> => {
     const { connectToCluster } = await import('./connect-to-cluster.ts');
     const logins = (this.logins ??= await loginsOf(this.flags));
-    let failure: unknown;
-    for (const [at, login] of logins.entries()) {
-      try {
-        const connection = await connectToCluster(urls, login, clusterAt);
-        this.logins = logins.slice(at);
-        return connection;
-      } catch (error) {
-        if (!isLoginRejected(error) && staleLoginIn(error) === undefined) throw error;
-        // A login that a stale broker refused may still be the right one.
-        if (staleLoginIn(failure) === undefined) failure = error;
-      }
-    }
-    throw failure;
+    const accepted = await tryLogins(logins, (login) => connectToCluster(urls, login, clusterAt));
+    this.logins = accepted.logins;
+    return accepted.connection;
   };
 }
 
@@ -60,13 +51,4 @@ export class ConnectionFactory {
 export function staleLoginIn(error: unknown): string | undefined {
   const failure = failureIn(error, 'stale-password');
   return failure && problemOf(failure).text;
-}
-
-/**
- * True if the error is a SASL failure. This checks `errorName` rather than using `instanceof`,
- * because the client's error classes are loaded lazily.
- */
-export function isLoginRejected(error: unknown): boolean {
-  const { errorName = '' } = error as { readonly errorName?: string };
-  return errorName.includes('SASL');
 }

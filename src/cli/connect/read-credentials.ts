@@ -3,7 +3,8 @@
  * passed as command-line arguments, because other users on the machine can see those.
  */
 import type { Command } from 'commander';
-import type { LoginOptions, SASLOptions } from '../../client/types/authentication-options.ts';
+import { passwordLogins } from '../../client/login/password-logins.ts';
+import type { LoginOptions } from '../../client/types/authentication-options.ts';
 import { readTextFile } from '../../nodejs/read-text-file.ts';
 import { CliError } from '../cli-error.ts';
 import { NotText } from '../../base/decode-text.ts';
@@ -23,9 +24,8 @@ export function addLoginOptions(command: Command): Command {
 }
 
 /**
- * Returns the login options to try, in order. A password gives one entry per SCRAM mechanism,
- * because the user might be registered for only one of them. If there are no credentials, the only
- * entry is an empty object.
+ * Returns the login options to try, in order. If there are no credentials, the only entry is an
+ * empty object.
  */
 export async function loginsOf(flags: LoginFlags): Promise<readonly LoginOptions[]> {
   const { passwordFile, tokenFile } = flags;
@@ -59,10 +59,7 @@ export async function loginsOf(flags: LoginFlags): Promise<readonly LoginOptions
     );
   }
   if (passwordFile !== undefined) warnOfPassword(password, passwordFile);
-  const mechanisms = ['scram-sha-512', 'scram-sha-256'] as const;
-  return mechanisms.map((mechanism): { sasl: SASLOptions } => ({
-    sasl: { mechanism, username, password },
-  }));
+  return passwordLogins(username, password);
 }
 
 /** A command can log in several times. */

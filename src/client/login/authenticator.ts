@@ -216,7 +216,10 @@ async function exchange(
   }
   if (offer && !offered.includes(mechanism.name)) {
     // Fail before any secret is sent.
-    throw refused(`This listener does not offer ${mechanism.name}, but ${offered.join(', ')}.`);
+    throw refused({
+      reason: 'mechanism-not-offered',
+      message: `This listener does not offer ${mechanism.name}, but ${offered.join(', ')}.`,
+    });
   }
   const messages = mechanism.begin();
   let message = await messages.next(NO_BYTES);

@@ -1,4 +1,5 @@
 import { BrokerError } from '../../model/errors.ts';
+import type { ErrorDetail } from '../../model/problem.ts';
 
 /**
  * The client's side of a SASL exchange. The generator yields its messages and receives the broker's
@@ -13,8 +14,8 @@ export interface Mechanism {
   begin(): Messages;
 }
 
-export function refused(sentence: string): BrokerError {
-  return new BrokerError('SASL_AUTHENTICATION_FAILED', sentence);
+export function refused(detail: string | ErrorDetail): BrokerError {
+  return new BrokerError('SASL_AUTHENTICATION_FAILED', detail);
 }
 
 /** A failed login that is not retried. */

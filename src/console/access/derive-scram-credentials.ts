@@ -10,7 +10,6 @@ import {
   type UserId,
 } from '../../model/scram-user-credentials.ts';
 import { scramKeysOf } from '../../protocol/scram-keys.ts';
-import type { BlockedReason } from '../broker-client/permission-denied-reasons.ts';
 
 const SALT_BYTES = 24;
 const SUGGESTED_BYTES = 18;
@@ -19,7 +18,7 @@ const SUGGESTED_BYTES = 18;
  * Returns the reason why this page cannot set passwords, or undefined if it can. Deriving the
  * credentials needs Web Crypto, which is available only in secure contexts.
  */
-export function passwordBlocker(): BlockedReason | undefined {
+export function passwordBlocker(): { text: string; command: string } | undefined {
   if ((globalThis as { isSecureContext?: boolean }).isSecureContext !== false) return undefined;
   return {
     text: 'Passwords can be set in a browser only over https or on localhost. Use a terminal instead:',

@@ -2,14 +2,12 @@
 import { decompressBatch as decompress } from '../../client/codecs/batch-compression.ts';
 import { groupOfParkedTopic } from '../../client/consumer/retries/retry-headers.ts';
 import type { GroupView } from '../groups/response-types.ts';
-import type { connection } from '../broker-client/broker-connection.ts';
+import type { FlotillaConnection as Connection } from '../../client/connection/open-connection.ts';
 import type { GroupsView } from '../response-types.ts';
 import type { TopicSummaries, TopicSummary } from '../topics/response-types.ts';
 import type { DeadLetterCount } from '../../api/views/dead-letter-count.ts';
 import type { OverviewCount } from './warnings.ts';
 import { countDeadLetters } from '../../client/dead-letters/count-dead-letters.ts';
-
-type Connection = NonNullable<typeof connection.value>;
 
 /** The most groups of each type whose dead letters are counted. */
 const GROUPS_MAX = 20;
