@@ -9,6 +9,7 @@
  */
 import { InvalidValue } from './errors.ts';
 import {
+  type Container,
   differences,
   hasOwnProperty,
   HIDDEN,
@@ -21,7 +22,6 @@ import {
 import { andThen, isPromise, type MaybePromise } from './maybe-promise.ts';
 import { Verdicts } from './verdicts.ts';
 
-type Container = Record<PropertyKey, unknown>;
 type Validate = (input: unknown) => MaybePromise<unknown>;
 /** Decodes the record anew for each run, because a schema may change its input. */
 type Decode = () => MaybePromise<unknown>;

@@ -2,7 +2,7 @@
 import { areSameBytes } from '../../base/bytes.ts';
 
 export type Path = readonly PropertyKey[];
-type Container = Record<PropertyKey, unknown>;
+export type Container = Record<PropertyKey, unknown>;
 
 export interface Field {
   readonly path: Path;
@@ -75,24 +75,37 @@ export function isSame(a: unknown, b: unknown): boolean {
  */
 export function differences(first: unknown, second: unknown): Path[] {
   const found: Path[] = [];
-  const seen = new Set<unknown>();
-  const compare = (a: unknown, b: unknown, path: Path): void => {
-    if (Object.is(a, b) || seen.has(a)) return;
+  const path: PropertyKey[] = [];
+  const parents: unknown[] = [];
+  const descend = (key: PropertyKey, a: unknown, b: unknown): void => {
+    if (Object.is(a, b)) return;
+    path.push(key);
+    compare(a, b);
+    path.pop();
+  };
+  const compare = (a: unknown, b: unknown): void => {
+    if (parents.includes(a)) return;
     if (typeof a === 'function') return void found.push([...path, HIDDEN]);
-    if (typeof a !== 'object' || tagOf(a) !== tagOf(b)) return void found.push(path);
+    if (typeof a !== 'object' || tagOf(a) !== tagOf(b)) return void found.push([...path]);
     if (ArrayBuffer.isView(a)) {
-      if (!areSameBytes(bytesOf(a), bytesOf(b as ArrayBufferView))) found.push(path);
+      if (!areSameBytes(bytesOf(a), bytesOf(b as ArrayBufferView))) found.push([...path]);
       return;
     }
     const [one, other] = [contentOf(a as object), contentOf(b as object)];
     if (one === undefined || other === undefined) return void found.push([...path, HIDDEN]);
-    seen.add(a);
-    for (const key of new Set([...Object.keys(one), ...Object.keys(other)])) {
-      compare(one[key], other[key], [...path, key]);
+    parents.push(a);
+    if (Array.isArray(a)) {
+      const length = Math.max(a.length, (b as unknown[]).length);
+      for (let at = 0; at < length; at += 1) descend(at, one[at], other[at]);
+    } else {
+      for (const key of Object.keys(one)) descend(key, one[key], other[key]);
+      for (const key of Object.keys(other)) {
+        if (!hasOwnProperty.call(one, key)) descend(key, undefined, other[key]);
+      }
     }
-    seen.delete(a);
+    parents.pop();
   };
-  compare(first, second, []);
+  if (!Object.is(first, second)) compare(first, second);
   return found;
 }
 

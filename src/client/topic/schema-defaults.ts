@@ -11,11 +11,11 @@ import { TIMESTAMP } from './default-filler.ts';
 import { InvalidValue } from './errors.ts';
 import {
   differences,
+  type Container,
   type Field,
   hasOwnProperty,
   HIDDEN,
   isSame,
-  type Path,
   tagOf,
   valueAt,
   withFields,
@@ -110,22 +110,27 @@ async function testStable({ path, value }: Field, read: () => unknown): Promise<
 /** Returns the fields of `output` that are absent or null in `input`. */
 export function addedFields(input: unknown, output: unknown): Field[] {
   const added: Field[] = [];
-  collectAdded(input, output, [], added);
+  const path: PropertyKey[] = [];
+  const compare = (key: PropertyKey, given: unknown, value: unknown): void => {
+    if (value === given || value === undefined || (given != null && typeof given !== 'object')) return;
+    path.push(key);
+    if (given == null) added.push({ path: [...path], value });
+    else visit(given, value);
+    path.pop();
+  };
+  const visit = (given: unknown, value: unknown): void => {
+    const [before, after] = [given as Container, value as Container];
+    if (Array.isArray(given) && Array.isArray(value)) {
+      // `for in` would turn each index into a string, which costs more than the whole validation.
+      if (given.length !== value.length) return;
+      for (let at = 0; at < value.length; at += 1) compare(at, given[at], value[at]);
+    } else if (tagOf(given) === 'Object' && tagOf(value) === 'Object') {
+      for (const key in after) {
+        if (!hasOwnProperty.call(after, key)) continue;
+        compare(key, hasOwnProperty.call(before, key) ? before[key] : undefined, after[key]);
+      }
+    }
+  };
+  if (input !== output) visit(input, output);
   return added;
-}
-
-function collectAdded(input: unknown, output: unknown, path: Path, added: Field[]): void {
-  if (typeof input !== 'object' || typeof output !== 'object' || input === output) return;
-  const tag = tagOf(input);
-  if (tag !== tagOf(output) || (tag !== 'Object' && tag !== 'Array')) return;
-  const [before, after] = [input, output] as Record<string, unknown>[];
-  if (tag === 'Array' && before!['length'] !== after!['length']) return;
-  for (const key in after) {
-    if (!hasOwnProperty.call(after, key)) continue;
-    const value = after[key];
-    const given = hasOwnProperty.call(before, key) ? before![key] : undefined;
-    if (given == null && value !== undefined && value !== given)
-      added.push({ path: [...path, key], value });
-    else if (typeof given === 'object') collectAdded(given, value, [...path, key], added);
-  }
 }
