@@ -4,6 +4,13 @@ import type { RecordView } from './iterate-records.ts';
 
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
+let mayBeUtf8 = (_bytes: Uint8Array): boolean => true;
+
+/** Takes `isUtf8` of `node:buffer`. The decoder's exception costs ten times as much as a whole line. */
+export function installUtf8Check(isUtf8: (bytes: Uint8Array) => boolean): void {
+  mayBeUtf8 = isUtf8;
+}
+
 /** A record's key and value after schema decoding. Each is JSON text, encoded as UTF-8. */
 type Decoded = { readonly key?: Uint8Array; readonly value?: Uint8Array };
 
@@ -35,10 +42,15 @@ export function jsonLineOf(
 /** Returns the field `name` with the bytes as text, or `nameBase64` if they are not UTF-8. */
 export function bytesField(name: string, bytes: Uint8Array | null): Record<string, string | null> {
   if (bytes === null) return { [name]: null };
+  const text = textOf(bytes);
+  return text === undefined ? { [`${name}Base64`]: bytes.toBase64() } : { [name]: text };
+}
+
+function textOf(bytes: Uint8Array): string | undefined {
   try {
-    return { [name]: decoder.decode(bytes) };
+    return mayBeUtf8(bytes) ? decoder.decode(bytes) : undefined;
   } catch {
-    return { [`${name}Base64`]: bytes.toBase64() };
+    return undefined;
   }
 }
 

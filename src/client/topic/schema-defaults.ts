@@ -112,7 +112,8 @@ export function addedFields(input: unknown, output: unknown): Field[] {
   const added: Field[] = [];
   const path: PropertyKey[] = [];
   const compare = (key: PropertyKey, given: unknown, value: unknown): void => {
-    if (value === given || value === undefined || (given != null && typeof given !== 'object')) return;
+    if (value === given || value === undefined || (given != null && typeof given !== 'object'))
+      return;
     path.push(key);
     if (given == null) added.push({ path: [...path], value });
     else visit(given, value);
