@@ -1,4 +1,4 @@
-/** Finds topics, partitions, groups and brokers by parts of their names. */
+/** Finds topics, partitions, groups, streams and brokers by parts of their names. */
 import { useSignal } from '@preact/signals';
 import { Dialog } from './components/dialog.tsx';
 import { UserText } from './components/untrusted-text.tsx';
@@ -11,6 +11,12 @@ import type { ClusterView, GroupsView, TopicsView } from './response-types.ts';
 
 const SHOWN_MAX = 12;
 
+interface StreamsView {
+  readonly streams: readonly { readonly name: string }[];
+  readonly total: number;
+  readonly unlisted?: readonly unknown[];
+}
+
 /** `first` is the text that was typed while the dialog was loading. */
 export function Search({
   first,
@@ -21,10 +27,27 @@ export function Search({
 }) {
   const text = useSignal(first);
   const at = useSignal(0);
-  const topics = useView<TopicsView>('/v1/topics').value.value?.topics ?? [];
-  const groups = useView<GroupsView>('/v1/groups').value.value?.groups ?? [];
-  const brokers = useView<ClusterView>('/v1/cluster').value.value?.brokers ?? [];
-  const found = findNames(text.value, { topics, groups, brokers, pages: PAGES })
+  const topics = useView<TopicsView>('/v1/topics').value;
+  const groups = useView<GroupsView>('/v1/groups').value;
+  const cluster = useView<ClusterView>('/v1/cluster').value;
+  const streams = useView<StreamsView>('/console/streams', 2000).value;
+  // The broker lists only the first streams, so the others are found by the start of their name.
+  const isCut = streams.value !== undefined && streams.value.total > streams.value.streams.length;
+  const prefix = new URLSearchParams({ prefix: text.value.trim() });
+  const others = useView<StreamsView>(isCut ? `/console/streams?${prefix}` : undefined, 2000).value;
+  const views = [topics, groups, cluster, streams];
+  const isLoading = views.some(({ value, error }) => value === undefined && error === undefined);
+  const isPartial =
+    isCut ||
+    Boolean(streams.value?.unlisted?.length || groups.value?.unlisted?.length) ||
+    views.some(({ staleSinceMs }) => staleSinceMs !== undefined);
+  const found = findNames(text.value, {
+    topics: topics.value?.topics ?? [],
+    groups: groups.value?.groups ?? [],
+    streams: [streams, others].flatMap(({ value }) => value?.streams ?? []),
+    brokers: cluster.value?.brokers ?? [],
+    pages: PAGES,
+  })
     .filter(({ address }) => PAGES.some(({ path }) => namesIn(path, address) !== undefined))
     .slice(0, SHOWN_MAX);
   const open = ({ address }: Found): void => {
@@ -44,8 +67,8 @@ export function Search({
         class="search-input"
         type="text"
         role="combobox"
-        aria-label="Search topics, partitions, groups and brokers"
-        placeholder="Topic, partition, group or broker"
+        aria-label="Search topics, partitions, groups, streams and brokers"
+        placeholder="Topic, partition, group, stream or broker"
         aria-expanded="true"
         aria-controls="search-results"
         aria-activedescendant={found.length === 0 ? undefined : `found-${at.value}`}
@@ -71,7 +94,13 @@ export function Search({
           </li>
         ))}
       </ul>
-      {found.length === 0 && <p class="quiet">No results.</p>}
+      {found.length === 0 && (
+        <p class="quiet">
+          {isLoading
+            ? 'Searching…'
+            : `No results${isPartial ? ' among the names that could be listed' : ''}.`}
+        </p>
+      )}
     </Dialog>
   );
 }

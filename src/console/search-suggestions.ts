@@ -1,6 +1,6 @@
 /** Finds the search suggestions for a text, best matches first. */
 export interface Found {
-  readonly kind: 'page' | 'topic' | 'partition' | 'group' | 'broker';
+  readonly kind: 'page' | 'topic' | 'partition' | 'group' | 'stream' | 'broker';
   readonly name: string;
   readonly address: string;
 }
@@ -11,6 +11,7 @@ export interface Names {
     readonly partitions: readonly { readonly partition: number }[];
   }[];
   readonly groups: readonly { readonly groupId: string }[];
+  readonly streams: readonly { readonly name: string }[];
   readonly brokers: readonly { readonly nodeId: number }[];
   readonly pages: readonly { readonly path: string; readonly inNavigation: string | undefined }[];
 }
@@ -26,7 +27,8 @@ export function findNames(text: string, names: Names): Found[] {
     .map(({ found }) => found);
 }
 
-function* everything(wanted: string, { topics, groups, brokers, pages }: Names): Generator<Found> {
+function* everything(wanted: string, names: Names): Generator<Found> {
+  const { topics, groups, streams, brokers, pages } = names;
   for (const { path, inNavigation } of pages) {
     if (inNavigation !== undefined) yield { kind: 'page', name: inNavigation, address: path };
   }
@@ -41,6 +43,9 @@ function* everything(wanted: string, { topics, groups, brokers, pages }: Names):
   }
   for (const { groupId } of groups) {
     yield { kind: 'group', name: groupId, address: `/groups/${encodeURIComponent(groupId)}` };
+  }
+  for (const name of new Set(streams.map((stream) => stream.name))) {
+    yield { kind: 'stream', name, address: `/streams/${encodeURIComponent(name)}` };
   }
   for (const { nodeId } of brokers) {
     yield { kind: 'broker', name: `broker ${nodeId}`, address: `/brokers/${nodeId}` };

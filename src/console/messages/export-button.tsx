@@ -6,12 +6,11 @@ import { Command } from '../components/copyable-cli-command.tsx';
 import { Dialog } from '../components/dialog.tsx';
 import { Failure, Incomplete } from '../components/states.tsx';
 import { bytes as sizeOf } from '../format-values.ts';
-import { matcherOf } from './filter/match-filter.ts';
-import { exportLines, type ExportEnd } from './reader/export-json-lines.ts';
-import { findExportPositions } from './reader/resolve-start-offsets.ts';
+import { exportLines, type Exported } from './reader/export-json-lines.ts';
+import type { Search } from './reader/record-query.ts';
 import { retryingSource } from './reader/retry-broker-reads.ts';
 import { saveFile } from './save-file.ts';
-import type { Search } from './record-search-query.ts';
+import { doubtsAbout, isExact, isFiltered } from './search-summary.ts';
 import { viewErrorOf } from './view-error.ts';
 import { whenConnected } from './when-connected.ts';
 
@@ -19,22 +18,43 @@ import { whenConnected } from './when-connected.ts';
  * The size limit of an export. A limit is needed because the browser holds the whole file in memory
  * until it is saved.
  */
-const BYTES_MAX = 200_000_000;
+const CHARACTERS_MAX = 200_000_000;
 const LINES_MAX = 500_000;
 
-export function ExportButton(props: { readonly topic: string; readonly search: Search }) {
-  const isOpen = useSignal(false);
+/** `search` is undefined while the search is invalid. */
+export function ExportButton({
+  topic,
+  search,
+}: {
+  readonly topic: string;
+  readonly search: Search | undefined;
+}) {
+  // An export keeps its search, even if the page starts another one because a leader is back.
+  const started = useSignal<Search | undefined>(undefined);
   return (
     <>
-      <Button onClick={() => (isOpen.value = true)}>Export</Button>
-      {isOpen.value && <ExportDialog {...props} onClose={() => (isOpen.value = false)} />}
+      <Button isDisabled={search === undefined} onClick={() => (started.value = search)}>
+        Export
+      </Button>
+      {started.value !== undefined && (
+        <ExportDialog
+          topic={topic}
+          search={started.value}
+          onClose={() => (started.value = undefined)}
+        />
+      )}
     </>
   );
 }
 
+interface Saved extends Omit<Exported, 'lines'> {
+  readonly records: number;
+  readonly bytes: number;
+}
+
 type State =
   | { readonly kind: 'running'; readonly scanned: number; readonly left: number }
-  | { readonly kind: 'ended'; readonly end: ExportEnd }
+  | { readonly kind: 'ended'; readonly saved: Saved }
   | { readonly kind: 'failed'; readonly error: Error };
 
 function ExportDialog({
@@ -52,25 +72,23 @@ function ExportDialog({
     const lifetime = new AbortController();
     const run = async (): Promise<void> => {
       const source = { topic, use: retryingSource(whenConnected, lifetime.signal) };
-      const { partitions, filter } = search;
-      const position =
-        search.position.kind === 'end' ? ({ kind: 'start' } as const) : search.position;
-      const parts: string[] = [];
-      const end = await exportLines({
+      const { lines, ...end } = await exportLines({
         source,
+        search,
         linesMax: LINES_MAX,
-        bytesMax: BYTES_MAX,
+        charactersMax: CHARACTERS_MAX,
         signal: stop.current.signal,
-        positions: await findExportPositions(source, partitions, position),
-        matches: matcherOf(filter),
-        write: (text) => void parts.push(text),
-        onProgress: ({ scanned, left }) => (state.value = { kind: 'running', scanned, left }),
+        onProgress: ({ scanned, left }) => {
+          if (state.peek().kind === 'running') state.value = { kind: 'running', scanned, left };
+        },
       });
       if (lifetime.signal.aborted) return;
-      if (end.lines > 0) saveFile(`${topic}.jsonl`, parts, 'application/jsonl');
-      state.value = { kind: 'ended', end };
+      const file = new Blob(lines);
+      if (lines.length > 0) saveFile(`${topic}.jsonl`, [file], 'application/jsonl');
+      state.value = { kind: 'ended', saved: { ...end, records: lines.length, bytes: file.size } };
     };
     run().catch((error: Error) => {
+      stop.current.abort();
       if (!lifetime.signal.aborted) state.value = { kind: 'failed', error };
     });
     return () => {
@@ -86,7 +104,8 @@ function ExportDialog({
       {value.kind === 'running' && (
         <>
           <p role="status">
-            Scanned {countOf(value.scanned, 'record')}; about {countOf(value.left, 'record')} to go.
+            Scanned {countOf(value.scanned, 'record')}
+            {value.left > 0 && `; up to ${countOf(value.left, 'record')} to go`}.
           </p>
           <progress
             aria-label="Export"
@@ -96,9 +115,7 @@ function ExportDialog({
           <Button onClick={() => stop.current.abort()}>Stop and save</Button>
         </>
       )}
-      {value.kind === 'ended' && (
-        <Ended topic={topic} end={value.end} isPartial={search.missing !== undefined} />
-      )}
+      {value.kind === 'ended' && <Ended topic={topic} search={search} saved={value.saved} />}
       {value.kind === 'failed' && <Failure error={viewErrorOf(value.error)} />}
       {value.kind !== 'running' && <Button onClick={onClose}>Close</Button>}
     </Dialog>
@@ -107,28 +124,29 @@ function ExportDialog({
 
 function Ended({
   topic,
-  end,
-  isPartial,
+  search,
+  saved: { why, records, bytes, tally },
 }: {
   readonly topic: string;
-  readonly isPartial: boolean;
-  readonly end: ExportEnd;
+  readonly search: Search;
+  readonly saved: Saved;
 }) {
-  const { why, lines, bytes, unreadable } = end;
-  if (lines === 0) return <p role="status">No records match, so no file was saved.</p>;
+  const isAll = why === 'complete' && isExact(search, tally);
+  const none = isAll ? 'No records match' : 'No match was found';
   return (
     <>
       <p role="status">
-        Saved {topic}.jsonl with {countOf(lines, 'record')} ({sizeOf(bytes)}).{' '}
-        {why === 'complete' && !isPartial && 'These are all the matches.'}
-        {why === 'stopped' && 'The export was stopped; there may be more.'}
-        {(why === 'lines' || why === 'bytes') &&
-          'The export reached its size limit; there are more.'}
+        {records === 0
+          ? `${none}, so no file was saved. `
+          : `Saved ${topic}.jsonl with ${countOf(records, 'record')} (${sizeOf(bytes)}). `}
+        {isAll && records > 0 && `These are all the ${isFiltered(search) ? 'matches' : 'records'}.`}
+        {why === 'stopped' && 'The export was stopped; there may be more. '}
+        {why === 'limit' && 'The export reached its size limit; there are more. '}
+        {doubtsAbout(tally).join(' ')}
       </p>
-      {unreadable > 0 && <p>{countOf(unreadable, 'damaged batch', 'damaged batches')} skipped.</p>}
-      {(why === 'lines' || why === 'bytes') && (
+      {why === 'limit' && (
         <>
-          <p>To export everything, use the command line:</p>
+          <p>Narrow the search, or export the whole topic with the command line:</p>
           <Command line={`npx flotilla consume ${topic} --json --exit-at-end > ${topic}.jsonl`} />
         </>
       )}

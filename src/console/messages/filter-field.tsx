@@ -1,5 +1,4 @@
-import { useRef } from 'preact/hooks';
-import { textsIn } from '../form-field-reader.ts';
+import { useEffect, useLayoutEffect, useRef } from 'preact/hooks';
 import { parameter, setParameter } from '../router.ts';
 import type { FilterError } from './filter/parsed-filter-types.ts';
 
@@ -10,7 +9,8 @@ const EXAMPLES: readonly (readonly [example: string, meaning: string])[] = [
   ['value.customer.id = 42', 'a field of a JSON value'],
   ['header.trace:abc', 'a header contains this'],
   ['offset > 100', 'also partition, time and size, with = != < <= >='],
-  ['time > "2 h ago"', 'or 14:03, or 2026-01-31'],
+  ['time > 2 h ago', 'or 14:03, or 2026-01-31 08:00'],
+  ['time:2026-01-31', 'that whole day'],
   ['-test', 'excludes matches'],
   ['paid OR refused', 'either one matches'],
 ];
@@ -21,16 +21,23 @@ const PAUSE_MS = 400;
 export function FilterField({ error }: { readonly error: FilterError | undefined }) {
   const timer = useRef<ReturnType<typeof setTimeout>>(undefined);
   const given = parameter('search') ?? '';
-  const search = (text: string, waitMs: number): void => {
+  const input = useRef<HTMLInputElement>(null);
+  const search = (): void => {
     clearTimeout(timer.current);
-    timer.current = setTimeout(() => setParameter('search', text.trim() || undefined), waitMs);
+    timer.current = undefined;
+    setParameter('search', input.current!.value.trim() || undefined);
   };
+  // A link can change the search too, and the field must show the one that the list has.
+  useLayoutEffect(() => {
+    if (input.current!.value.trim() !== given) input.current!.value = given;
+  }, [given]);
+  useEffect(() => () => clearTimeout(timer.current), []);
   return (
     <form
       class="filter-field"
       onSubmit={(event) => {
         event.preventDefault();
-        search(textsIn(event.currentTarget)('search'), 0);
+        search();
       }}
     >
       <input
@@ -40,10 +47,15 @@ export function FilterField({ error }: { readonly error: FilterError | undefined
         placeholder="Search: paid  key:order-17  value.customer.id = 42"
         autocomplete="off"
         spellcheck={false}
-        defaultValue={given}
+        ref={input}
         aria-invalid={error !== undefined}
         aria-describedby={error === undefined ? undefined : 'filter-error'}
-        onInput={({ currentTarget }) => search(currentTarget.value, PAUSE_MS)}
+        onInput={() => {
+          clearTimeout(timer.current);
+          timer.current = setTimeout(search, PAUSE_MS);
+        }}
+        // Export must not get the previous search.
+        onBlur={() => timer.current !== undefined && search()}
       />
       <details class="filter-help">
         <summary aria-label="Search syntax">?</summary>

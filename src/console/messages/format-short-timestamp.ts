@@ -4,7 +4,7 @@ const YEAR = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium' });
 
 /**
  * Formats a local time for tables: `14:03:20.125` for today, `3 Mar 14:03:20` for this year, and
- * otherwise only the date.
+ * otherwise `30 Dec 2026 14:03:20`.
  */
 export function shortTime(ms: number, nowMs: number): string {
   if (ms < 0) return 'no time';
@@ -12,6 +12,6 @@ export function shortTime(ms: number, nowMs: number): string {
   if (date.toDateString() === now.toDateString()) {
     return `${TIME.format(date)}.${String(date.getMilliseconds()).padStart(3, '0')}`;
   }
-  if (date.getFullYear() !== now.getFullYear()) return YEAR.format(date);
-  return `${DAY.format(date)} ${TIME.format(date)}`;
+  const day = date.getFullYear() === now.getFullYear() ? DAY : YEAR;
+  return `${day.format(date)} ${TIME.format(date)}`;
 }

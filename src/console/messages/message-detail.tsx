@@ -70,7 +70,7 @@ function WholeMessage({
       <dl class="message-facts">
         <dt>Position</dt>
         <dd>
-          <a href={`${href`/topics/${topic}`}?record=${partition}:${offset}`}>
+          <a href={`${href`/topics/${topic}`}?message=${partition}:${offset}`}>
             partition {partition}, offset {offset}
           </a>
         </dd>

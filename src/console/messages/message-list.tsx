@@ -7,11 +7,12 @@ import { Empty, Loading } from '../components/states.tsx';
 import { UserText } from '../components/untrusted-text.tsx';
 import { parameter, setParameter } from '../router.ts';
 import { bytes as sizeOf, count } from '../format-values.ts';
-import type { MessageFeed } from './message-feed.ts';
+import type { FeedRequest, MessageFeed } from './message-feed.ts';
 import { MessageDetail } from './message-detail.tsx';
 import type { ProduceTarget } from './produce-dialog.tsx';
 import type { Direction } from './reader/partition-cursor.ts';
 import type { Prefix, Row } from './reader/read-record.ts';
+import { absenceOf } from './search-summary.ts';
 import { shortTime } from './format-short-timestamp.ts';
 import { previewOf } from './value/detect-content-type.ts';
 import type { FieldColumn } from './filter/parsed-filter-types.ts';
@@ -19,17 +20,17 @@ import type { FieldColumn } from './filter/parsed-filter-types.ts';
 export function MessageList({
   feed,
   target,
-  columns,
+  request,
   isNewestFirst,
-  hasNewer,
 }: {
   readonly feed: MessageFeed;
   readonly target: ProduceTarget;
-  /** These replace the Value column, unless the list is empty. */
-  readonly columns: readonly FieldColumn[];
+  readonly request: FeedRequest;
   readonly isNewestFirst: boolean;
-  readonly hasNewer: boolean;
 }) {
+  // These replace the Value column, unless the list is empty.
+  const { search, columns = [] } = request;
+  const found = feed.found.value;
   const rows = isNewestFirst ? feed.rows.value.toReversed() : feed.rows.value;
   const activity = feed.activity.value.kind;
   const opened = parameter('message');
@@ -39,9 +40,9 @@ export function MessageList({
   return (
     <>
       {opened !== undefined && !rows.some((row) => idOf(row) === opened) && (
-        <LinkedMessage target={target} id={opened} />
+        <LinkedMessage key={opened} target={target} id={opened} />
       )}
-      <More feed={feed} direction={above!} hasNewer={hasNewer} />
+      <More feed={feed} direction={above!} />
       {rows.length > 0 ? (
         <table class="message-table">
           <thead>
@@ -76,9 +77,14 @@ export function MessageList({
           ))}
         </table>
       ) : (
-        activity !== 'failed' && <Empty>{nothingIn(feed)}</Empty>
+        activity !== 'failed' &&
+        found !== undefined && (
+          <Empty>
+            {activity === 'live' ? 'Waiting for the next record.' : absenceOf(search, found)}
+          </Empty>
+        )
       )}
-      <More feed={feed} direction={below!} hasNewer={hasNewer} />
+      <More feed={feed} direction={below!} />
     </>
   );
 }
@@ -89,29 +95,13 @@ function idOf({ partition, offset }: Row): string {
   return `${partition}:${offset}`;
 }
 
-function nothingIn(feed: MessageFeed): string {
-  if (feed.activity.value.kind === 'live') return 'Waiting for the next record.';
-  return parameter('search') === undefined
-    ? 'There are no records here.'
-    : 'No record matches the search.';
-}
-
-function More({
-  feed,
-  direction,
-  hasNewer,
-}: {
-  readonly feed: MessageFeed;
-  readonly hasNewer: boolean;
-  readonly direction: Direction;
-}) {
+function More({ feed, direction }: { readonly feed: MessageFeed; readonly direction: Direction }) {
   const activity = feed.activity.value.kind;
-  const hasMore = direction === 'newer' ? hasNewer : !feed.isAtEnd.value.older;
-  if (activity === 'live' || activity === 'failed') return null;
-  if (!hasMore) return null;
+  if (activity === 'failed' || (activity === 'live' && direction === 'newer')) return null;
+  if (feed.found.value?.hasMore[direction] !== true) return null;
   return (
     <div class="more">
-      <Button isDisabled={activity !== 'idle'} onClick={() => void feed.more(direction)}>
+      <Button isDisabled={activity === 'reading'} onClick={() => void feed.more(direction)}>
         {direction === 'older' ? 'Older records' : 'Newer records'}
       </Button>
     </div>

@@ -1,43 +1,81 @@
-/**
- * A status line with the progress of a search, or the number of records that a live tail skipped.
- * It is always rendered, so that the layout does not shift.
- */
+/** How the search was read, and how far its results are known. */
+import { Fragment } from 'preact';
 import { countOf } from '../../base/format-units.ts';
+import { connection } from '../broker-client/broker-connection.ts';
 import { Button } from '../components/button.tsx';
-import { count, dateTime } from '../format-values.ts';
-import type { MessageFeed } from './message-feed.ts';
+import { UserText } from '../components/untrusted-text.tsx';
+import { dateTime } from '../format-values.ts';
+import { describeTerm } from './filter/describe-filter.ts';
+import type { FeedRequest, MessageFeed } from './message-feed.ts';
+import { doubtsAbout, isFiltered, summaryOf } from './search-summary.ts';
 
-export function ReadingState({
-  feed,
-  isFiltered,
-}: {
-  readonly feed: MessageFeed;
-  readonly isFiltered: boolean;
-}) {
-  const activity = feed.activity.value.kind;
+export function SearchTerms({ request }: { readonly request: FeedRequest }) {
+  const { search, position } = request;
+  const terms = search.filter.flatMap((all) =>
+    all.map((term, at) => ({ term, joiner: at === 0 ? 'or' : 'and' })),
+  );
+  const hasTimes = position.kind === 'time' || terms.some(({ term }) => term.field.kind === 'time');
+  if (terms.length === 0 && !hasTimes) return null;
   return (
-    <div class="reading-state" role="status">
-      <span>{textOf(feed, isFiltered)}</span>
-      {activity === 'reading' && isFiltered && <Button onClick={() => feed.stop()}>Stop</Button>}
-    </div>
+    <p class="search-terms" role="note" aria-label="How the search was read">
+      {terms.map(({ term, joiner }, at) => (
+        <Fragment key={at}>
+          {at > 0 && ` ${joiner} `}
+          <span class="term">
+            <UserText text={describeTerm(term)} />
+          </span>
+        </Fragment>
+      ))}
+      {position.kind === 'time' && ` Jumped to ${dateTime(position.timestampMs)}.`}
+      {hasTimes && ` Time zone: ${new Intl.DateTimeFormat().resolvedOptions().timeZone}.`}
+    </p>
   );
 }
 
-function textOf(feed: MessageFeed, isFiltered: boolean): string {
-  const shown = feed.rows.value.length;
-  const skipped = feed.skipped.value;
+/** Always rendered, so that the layout does not shift. */
+export function ReadingState({
+  feed,
+  request: { search },
+}: {
+  readonly feed: MessageFeed;
+  readonly request: FeedRequest;
+}) {
   const activity = feed.activity.value.kind;
-  if (activity === 'live' || skipped > 0) {
-    const live = activity === 'live' ? 'Live: new records appear as they are committed.' : '';
-    if (skipped === 0) return live;
-    return `${live} ${countOf(skipped, 'record')} skipped: they arrived too fast to display.`.trim();
+  const found = feed.found.value;
+  const isSearch = isFiltered(search);
+  const isSearching = isSearch && (activity === 'reading' || activity === 'counting');
+  const unread = found?.unread ?? 0;
+  const parts: string[] = [];
+  if (activity === 'live') {
+    parts.push(
+      connection.value === undefined
+        ? 'The connection is lost. The live tail will resume where it stopped.'
+        : 'Live: new records appear as they are committed.',
+    );
+    if (found !== undefined) parts.push(...doubtsAbout(found.tally));
+  } else if (found !== undefined && (isSearch || activity === 'idle')) {
+    parts.push(summaryOf(search, found, feed.rows.value.length));
   }
-  const progress = feed.progress.value;
-  if (!isFiltered || progress === undefined)
-    return activity === 'idle' ? countOf(shown, 'record') : '';
-  const { scanned, left, reachedMs } = progress;
-  const found = `${countOf(shown, 'match', 'matches')} in ${countOf(scanned, 'record')}`;
-  if (left === 0) return `${found}; the search is complete.`;
-  const reached = reachedMs === undefined ? '' : `, up to ${dateTime(reachedMs)}`;
-  return `${found}${reached}; ${count(left)} not searched yet.`;
+  if (unread > 0)
+    parts.push(`The live tail fell behind and skipped up to ${countOf(unread, 'record')}.`);
+  const left = found?.tally.left ?? 0;
+  return (
+    <div class="reading-state" role="status">
+      <span>{parts.join(' ')}</span>
+      {isSearching && <Button onClick={() => feed.stop()}>Stop</Button>}
+      {isSearch && activity === 'idle' && left > 0 && (
+        <Button onClick={() => void feed.countAll()}>Count all</Button>
+      )}
+      {unread > 0 && (
+        <Button
+          onClick={() => {
+            feed.stop();
+            void feed.openAgain();
+          }}
+        >
+          Load without gaps
+        </Button>
+      )}
+    </div>
+  );
 }

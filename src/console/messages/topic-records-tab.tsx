@@ -2,8 +2,8 @@
  * The records tab of a topic. The search and position are kept in the URL, so that links reproduce
  * the view.
  */
-import { useComputed, useSignal, useSignalEffect } from '@preact/signals';
-import { useEffect, useMemo, useRef } from 'preact/hooks';
+import { effect, useComputed, useSignal } from '@preact/signals';
+import { useEffect, useMemo } from 'preact/hooks';
 import { Button } from '../components/button.tsx';
 import { Failure, Incomplete } from '../components/states.tsx';
 import { textsIn } from '../form-field-reader.ts';
@@ -11,9 +11,8 @@ import { parameter, setParameter } from '../router.ts';
 import { fetchSchemaById } from './fetch-schema.ts';
 import { addDecodeNotice, clearDecodeNotices, DecodeNotices } from './schema-decode-warnings.tsx';
 import { ExportButton } from './export-button.tsx';
-import { MessageFeed } from './message-feed.ts';
+import { MessageFeed, type FeedRequest, type LogOffsets } from './message-feed.ts';
 import { FilterError, type FieldColumn } from './filter/parsed-filter-types.ts';
-import { matcherOf } from './filter/match-filter.ts';
 import { parseColumns, parseFilter } from './filter/parse-filter.ts';
 import { FilterField } from './filter-field.tsx';
 import { MessageList } from './message-list.tsx';
@@ -21,8 +20,7 @@ import { POSITION_HINT, parsePosition, type Position } from './parse-start-posit
 import { ProduceButton } from './produce-button.tsx';
 import type { ProduceTarget } from './produce-dialog.tsx';
 import { installSchemas } from './reader/read-record.ts';
-import { ReadingState } from './search-status.tsx';
-import type { Search } from './record-search-query.ts';
+import { ReadingState, SearchTerms } from './search-status.tsx';
 import { viewErrorOf } from './view-error.ts';
 import { whenConnected } from './when-connected.ts';
 import { partitionsIn, unavailableNotice } from '../../api/views/unavailable-partitions.ts';
@@ -34,47 +32,42 @@ const OPTIONS = ['at', 'columns', 'partition', 'order'];
 const LEADER_CHANGE_MS = 3000;
 
 interface MessagesProps extends ProduceTarget {
-  /** The current end offset of each partition. Null if it is unknown. */
-  readonly endOffsets: readonly (number | null)[];
+  readonly offsets: readonly LogOffsets[];
 }
 
-export function Messages({
-  topic,
-  partitionCount,
-  leaderless,
-  allowed,
-  endOffsets,
-}: MessagesProps) {
+export function Messages({ topic, partitionCount, leaderless, allowed, offsets }: MessagesProps) {
   const feed = useMemo(() => {
     installSchemas({ fetchSchema: fetchSchemaById, notify: addDecodeNotice });
     return new MessageFeed(topic, whenConnected);
   }, [topic]);
   const filterError = useSignal<FilterError | undefined>(undefined);
   const positionError = useSignal<string | undefined>(undefined);
-  const columns = useSignal<readonly FieldColumn[]>([]);
   const columnsError = useSignal<string | undefined>(undefined);
-  const search = useSignal<Search | undefined>(undefined);
+  /** Undefined while a field is invalid. */
+  const request = useSignal<FeedRequest | undefined>(undefined);
   /** On a phone, only the search field is shown until the user asks for the other controls. */
   const areToolsOpen = useSignal(false);
   // Track only the URL parameters that define the search. Opening a record changes the URL too, but
   // that must not restart the search.
   const wanted = useComputed(() =>
-    JSON.stringify(['search', 'at', 'partition', 'columns'].map((name) => parameter(name) ?? null)),
+    JSON.stringify([
+      parameter('at') ?? (parameter('order') === 'oldest' ? 'start' : null),
+      ...['search', 'partition', 'columns'].map((name) => parameter(name) ?? null),
+    ]),
   );
   const down = useSettled(JSON.stringify(leaderless.length < partitionCount ? leaderless : []));
   // A search in one partition has no other to go on with, so it waits for the leader.
   const toSkip = useComputed(() => (parameter('partition') === undefined ? down.value : '[]'));
-  const opened = useRef('');
-  useSignalEffect(() => {
+  const openSearch = (): void => {
     const skipped = JSON.parse(toSkip.value) as number[];
-    const staysLive = opened.current === wanted.value && feed.activity.peek().kind === 'live';
-    opened.current = wanted.value;
-    const [text, at, partition, fields] = JSON.parse(wanted.value) as (string | null)[];
+    const [at, text, partition, fields] = JSON.parse(wanted.value) as (string | null)[];
+    feed.close();
+    request.value = undefined;
     filterError.value = undefined;
     const position = at == null ? END : parsePosition(at, Date.now());
     positionError.value = position === undefined ? POSITION_HINT : undefined;
-    const chosen = columnsIn(fields ?? '');
-    columnsError.value = chosen.error;
+    const { columns, error: invalidColumns } = columnsIn(fields ?? '');
+    columnsError.value = invalidColumns;
     try {
       const filter = parseFilter(text ?? '', Date.now());
       if (position === undefined) return;
@@ -82,28 +75,31 @@ export function Messages({
       const partitions = all.filter((one) =>
         partition === null ? !skipped.includes(one) : `${one}` === partition,
       );
-      const missing = unavailableNotice(partitionsIn(topic, skipped));
-      search.value = { filter, position, partitions, missing };
-      columns.value = chosen.columns;
+      const missing =
+        partitions.length === 0
+          ? `This topic has no partition ${partition}.`
+          : unavailableNotice(partitionsIn(topic, skipped));
+      const next = { search: { filter, partitions, missing }, position, columns };
+      request.value = next;
       clearDecodeNotices();
-      void feed
-        .open({ position, partitions, matches: matcherOf(filter), columns: chosen.columns })
-        .then(() => (staysLive ? feed.goLive() : undefined));
+      void feed.open(next);
     } catch (error) {
       if (!(error instanceof FilterError)) throw error;
       filterError.value = error;
     }
-  });
-  useEffect(() => () => feed.end(), [feed]);
+  };
+  // `useSignalEffect` would wait for the next frame, in which Export could get the previous search.
+  useEffect(() => effect(openSearch), [feed]);
+  useEffect(() => () => feed.close(), [feed]);
+  const ranges = offsets.map(({ startOffset, endOffset }) => `${startOffset}-${endOffset}`).join();
+  useEffect(() => feed.follow(offsets), [feed, ranges]);
   const activity = feed.activity.value;
-  const isLive = activity.kind === 'live';
+  const isLive = feed.isLive.value;
+  const shown = request.value;
   // Keep the object's identity stable, because hundreds of memoized rows depend on it.
   const target = useMemo(
     () => ({ topic, partitionCount, leaderless, allowed }),
     [topic, partitionCount, leaderless.join(), allowed.join(' ')],
-  );
-  const hasNewer = feed.nextOffsets.value.some(
-    ({ partition, at }) => at < (endOffsets[partition] ?? Infinity),
   );
   const isNewestFirst = parameter('order') !== 'oldest';
   const optionCount = OPTIONS.filter((name) => parameter(name) !== undefined).length;
@@ -157,7 +153,7 @@ export function Messages({
           <span class={isLive ? 'live-sign on' : 'live-sign'} aria-hidden="true" />
           {isLive ? 'Stop live tail' : 'Live tail'}
         </Button>
-        {search.value !== undefined && <ExportButton topic={topic} search={search.value} />}
+        <ExportButton topic={topic} search={shown?.search} />
         <ProduceButton target={target} />
       </div>
       {activity.kind === 'failed' && (
@@ -168,18 +164,13 @@ export function Messages({
           </div>
         </>
       )}
-      {search.value !== undefined && (
+      {shown !== undefined && (
         <>
-          <Incomplete notice={search.value.missing} />
-          <ReadingState feed={feed} isFiltered={parameter('search') !== undefined} />
+          <Incomplete notice={shown.search.missing} />
+          <SearchTerms request={shown} />
+          <ReadingState feed={feed} request={shown} />
           <DecodeNotices topic={topic} />
-          <MessageList
-            feed={feed}
-            target={target}
-            columns={columns.value}
-            isNewestFirst={isNewestFirst}
-            hasNewer={hasNewer}
-          />
+          <MessageList feed={feed} target={target} request={shown} isNewestFirst={isNewestFirst} />
         </>
       )}
     </div>

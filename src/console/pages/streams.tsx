@@ -2,7 +2,7 @@
 import { useEffect, useState } from 'preact/hooks';
 import { Badge } from '../components/badge.tsx';
 import { Command } from '../components/copyable-cli-command.tsx';
-import { Show, Incomplete } from '../components/states.tsx';
+import { Failure, Incomplete, Show } from '../components/states.tsx';
 import { Table, type Column } from '../components/table.tsx';
 import { Age } from '../components/time.tsx';
 import { UserText } from '../components/untrusted-text.tsx';
@@ -86,7 +86,8 @@ export function Streams() {
           onInput={({ currentTarget }) => setParameter('prefix', currentTarget.value || undefined)}
         />
         <span class="quiet" role="status">
-          {list && `${count(list.streams.length)} of ${count(list.total)}`}
+          {list &&
+            `${count(list.streams.length)} of ${list.unlisted ? 'at least ' : ''}${count(list.total)}`}
         </span>
       </div>
       <Incomplete notice={unavailableNotice(list?.unlisted ?? [])} />
@@ -106,42 +107,60 @@ export function Streams() {
   );
 }
 
+const START = { offset: '-1', earlier: '' };
+
 /**
  * Shows the live tail of a stream. It watches the page of data that starts at `offset`. When the
  * stream has grown past the end of that page, it moves on to the next page.
  */
 export function Stream({ name }: { readonly name: string }) {
-  const [{ offset, earlier }, setPosition] = useState({ offset: '-1', earlier: '' });
+  const [{ offset, earlier }, setPosition] = useState(START);
   const view = useView<StreamPage>(`/console/stream?${new URLSearchParams({ name, offset })}`, 250);
-  const page = view.value.value;
-  const text = (earlier + (page?.text ?? '')).slice(-CHARACTERS_MAX);
+  const { value, error } = view.value;
+  // The stream was deleted, or the offset belongs to an earlier stream of this name.
+  const isGone = error?.name === 'INVALID_REQUEST';
+  const page = isGone ? undefined : value;
+  const text = joined(earlier, page).slice(-CHARACTERS_MAX);
   const nextOffset = page?.isUpToDate === false ? page.next : undefined;
   useEffect(() => {
-    if (nextOffset === undefined) return undefined;
-    const timer = setTimeout(
-      () => setPosition({ offset: nextOffset, earlier: text }),
-      PAGE_INTERVAL_MS,
-    );
+    if (nextOffset === undefined && !isGone) return undefined;
+    const next = nextOffset === undefined ? START : { offset: nextOffset, earlier: text };
+    const timer = setTimeout(() => setPosition(next), PAGE_INTERVAL_MS);
     return () => clearTimeout(timer);
-  }, [nextOffset, text]);
+  }, [nextOffset, isGone, text]);
   return (
     <>
       <h1>
         <UserText text={name} />
       </h1>
-      <Show view={view}>
-        {(shown) => (
-          <>
-            <p class="quiet">
-              <Badge>{stateOf(shown)}</Badge> {shown.contentType}
-              {text.length === CHARACTERS_MAX && ' · Only the end is shown.'}
-            </p>
-            <div class="value-lines stream-tail" role="log" aria-label="Content" tabIndex={0}>
-              <UserText text={text || 'The stream is empty.'} keepsLines />
-            </div>
-          </>
-        )}
-      </Show>
+      {isGone ? (
+        <Failure error={error} />
+      ) : (
+        <Show view={view}>
+          {(shown) => (
+            <>
+              <p class="quiet">
+                {shown.isUpToDate && <Badge>{stateOf(shown)}</Badge>} {shown.contentType}
+                {shown.isUpToDate
+                  ? text.length === CHARACTERS_MAX && ' · Only the end is shown.'
+                  : ' · Reading to the end…'}
+              </p>
+              <div class="value-lines stream-tail" role="log" aria-label="Content" tabIndex={0}>
+                <UserText text={text || 'The stream is empty.'} keepsLines />
+              </div>
+            </>
+          )}
+        </Show>
+      )}
     </>
   );
+}
+
+/** Each page of a JSON stream is an array of its messages, and the whole stream is one array. */
+function joined(earlier: string, page: StreamPage | undefined): string {
+  if (page === undefined || page.text === '') return earlier;
+  const isJson = /^\s*application\/json\s*(?:;|$)/i.test(page.contentType);
+  return isJson && earlier !== ''
+    ? `${earlier.slice(0, -1)},${page.text.slice(1)}`
+    : earlier + page.text;
 }

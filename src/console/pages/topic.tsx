@@ -81,12 +81,12 @@ function TopicTabs({ topic, readers }: { readonly topic: TopicView; readonly rea
             label: 'Records',
             content: () => (
               <Messages
-                key={partitions.length}
+                key={`${topic.topicId} ${partitions.length}`}
                 topic={name}
                 partitionCount={partitions.length}
                 leaderless={leaderlessIn(partitions)}
                 allowed={allowed}
-                endOffsets={partitions.map(({ endOffset }) => endOffset)}
+                offsets={partitions}
               />
             ),
           },

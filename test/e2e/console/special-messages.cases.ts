@@ -5,6 +5,7 @@ import { readFile } from 'node:fs/promises';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { parseJsonRecord } from '../../../src/gateway/json-record.ts';
 import { startCluster, type TestCluster } from '../../../src/testing/index.ts';
 import type { ConsoleCases } from './console.test.ts';
 
@@ -14,20 +15,27 @@ const ORDER = { type: 'record', name: 'Order', fields: [{ name: 'what', type: 's
  * encoding of `{ what: 'tea' }`.
  */
 const TEA = Buffer.from('000000000706746561', 'hex');
+const PROTO = {
+  schemaType: 'PROTOBUF',
+  schema: 'syntax = "proto3"; message Order { string what = 1; int64 cents = 2; }',
+};
+/** Schema id 8, the first message type, and `{ what: 'tea', cents: 1200 }` in Protobuf. */
+const PROTO_TEA = Buffer.from('0000000008000a0374656110b009', 'hex');
 
 export const cases: ConsoleCases = (rig) => {
   let registry: Server;
   let cluster: TestCluster;
 
   beforeAll(async () => {
-    registry = createServer((_, response) => {
-      response.end(JSON.stringify({ schema: JSON.stringify(ORDER) }));
+    registry = createServer(({ url }, response) => {
+      const isProto = url!.startsWith('/schemas/ids/8');
+      response.end(JSON.stringify(isProto ? PROTO : { schema: JSON.stringify(ORDER) }));
     });
     await new Promise<void>((resolve) => registry.listen(0, '127.0.0.1', resolve));
     const { port } = registry.address() as AddressInfo;
     cluster = await startCluster({
       brokers: 1,
-      topics: { orders: 1, avro: 1, events: 1 },
+      topics: { orders: 1, avro: 1, mixed: 1, events: 1 },
       config: { 'console.writes': true, 'schema.registry.url': `http://127.0.0.1:${port}` },
     });
   });
@@ -48,7 +56,7 @@ export const cases: ConsoleCases = (rig) => {
     const page = await rig().open('/topics/avro?search=value.what%20%3D%20tea', {
       url: cluster.url,
     });
-    await page.getByText('1 match in 3 records; the search is complete.').waitFor();
+    await page.getByText('At least 1 match in 3 records. 1 record with a schema could').waitFor();
     await page.getByText('{"what":"tea"}').waitFor();
     await page.getByRole('button', { name: 'Record 0 of partition 0' }).click();
     await page.getByText('9 B, decoded with its schema').waitFor();
@@ -65,6 +73,28 @@ export const cases: ConsoleCases = (rig) => {
     const last = { topic: 'avro', partition: 0, offset: 3 };
     const { batches } = await client.fetch({ ...last, bytesMin: 1, bytesMax: 1, waitMsMax: 0 });
     expect(Buffer.from(batches[0]!).includes(TEA)).toBe(true);
+  });
+
+  it('a search finds Avro and Protobuf records by their fields, and exports their original bytes', async () => {
+    await using producer = cluster.kafka().producer();
+    await producer.connect();
+    const messages = [TEA, PROTO_TEA, '{"what":"cake"}'].map((value) => ({ value }));
+    await producer.send({ topic: 'mixed', messages });
+    for (const id of [7, 8]) {
+      const url = `${cluster.url.replace('ws:', 'http:')}/v1/schemas/${id}?subject=mixed-value`;
+      await expect.poll(async () => (await fetch(url)).status).toBe(200);
+    }
+    const page = await rig().open('/topics/mixed?search=value.cents>1000', { url: cluster.url });
+    await page.getByText('1 match in 3 records; the search is complete.').waitFor();
+    await page.getByRole('searchbox', { name: 'Search records' }).fill('value.what = tea');
+    await page.getByText('2 matches in 3 records; the search is complete.').waitFor();
+    const download = page.waitForEvent('download');
+    await page.getByRole('button', { name: 'Export' }).click();
+    const lines = (await readFile(await (await download).path(), 'utf8')).trimEnd().split('\n');
+    for (const line of lines)
+      expect(JSON.parse(line)).toMatchObject({ valueDecoded: { what: 'tea' } });
+    const imported = lines.map((line) => parseJsonRecord(Buffer.from(line), 0).record.value);
+    expect(imported).toEqual([TEA, PROTO_TEA]);
   });
 
   it('the record table shows the chosen fields as columns, also in the live tail', async () => {
@@ -127,18 +157,19 @@ export const cases: ConsoleCases = (rig) => {
       .click();
     await page.getByText('after 2 failures: The kitchen is closed.').waitFor();
     await rig().check(page);
+    // A second tab, which does not learn of the retry.
+    const other = await rig().open(new URL(page.url()).hash.slice(1), { url: cluster.url });
+    await other.getByRole('button', { name: 'Retry' }).click();
     isOpen = true;
     await page.getByRole('button', { name: 'Retry' }).click();
     await page.getByRole('dialog').getByRole('button', { name: 'Retry' }).click();
     await expect.poll(() => handled).toEqual(['tea']);
-    // The consumer can handle the record before the console has the response and closes the dialog.
-    await page.getByRole('dialog').waitFor({ state: 'detached' });
-    // Retry the same record again, as a user might do from a second tab that is out of date.
-    await page.getByRole('button', { name: 'Retry' }).click();
-    await page.getByRole('dialog').getByRole('button', { name: 'Retry' }).click();
-    await page.getByText('This dead letter has already been retried').waitFor();
-    await page.getByRole('checkbox', { name: 'Also retry all other dead letters' }).check();
-    await page.getByRole('dialog').getByRole('button', { name: 'Retry' }).click();
+    await page.getByText('It has since been retried or deleted').waitFor();
+    expect(await page.getByRole('button', { name: 'Retry' }).count()).toBe(0);
+    await other.getByRole('dialog').getByRole('button', { name: 'Retry' }).click();
+    await other.getByText('This dead letter has already been retried').waitFor();
+    await other.getByRole('checkbox', { name: 'Also retry all other dead letters' }).check();
+    await other.getByRole('dialog').getByRole('button', { name: 'Retry' }).click();
     await expect.poll(() => handled).toEqual(['tea', 'cake']);
   });
 };

@@ -25,4 +25,27 @@ export const cases: ConsoleCases = (rig) => {
     await page.getByText('closed', { exact: true }).waitFor();
     expect(await content.textContent()).toBe(`${'word '.repeat(10_000)}The end.`.slice(-50_000));
   });
+
+  it('a long JSON stream is found with /, shown as one array, and replaced when it is recreated', async () => {
+    const url = `${rig().cluster.url.replace('ws:', 'http:')}/v1/stream/events/7`;
+    const send = async (method: string, messages?: readonly string[]): Promise<void> => {
+      const headers = { 'content-type': 'application/json' };
+      const body = messages === undefined ? null : JSON.stringify(messages);
+      expect((await fetch(url, { method, headers, body })).ok).toBe(true);
+    };
+    const messages = ['a', 'b', 'c'].map((letter) => letter.repeat(35_000));
+    await send('PUT', []);
+    for (const message of messages) await send('POST', [message]);
+    const page = await rig().open('/topics');
+    await page.getByRole('heading', { name: 'Topics' }).waitFor();
+    await page.keyboard.press('/');
+    await page.getByRole('combobox').fill('ents/7');
+    await page.getByRole('option', { name: 'events/7' }).click();
+    const content = () => page.getByRole('log').textContent();
+    await expect.poll(content).toBe(JSON.stringify(messages).slice(-50_000));
+    await send('DELETE');
+    await page.getByRole('log').waitFor({ state: 'detached' });
+    await send('PUT', ['new']);
+    await expect.poll(content).toBe('["new"]');
+  });
 };

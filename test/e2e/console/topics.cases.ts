@@ -121,9 +121,11 @@ export const cases: ConsoleCases = (rig) => {
       );
     }
     await page.getByText('n9999', { exact: true }).waitFor();
-    await page.getByText('skipped: they arrived too fast to display.').waitFor();
     await page.getByRole('button', { name: 'Stop live tail' }).click();
-    await page.getByRole('button', { name: 'Older records' }).waitFor();
+    await page.getByRole('button', { name: 'Older records' }).click();
+    // The list has no gaps, although the tail could not show every record.
+    const keys = () => page.locator('.message-table td:nth-child(4)').allTextContents();
+    await expect.poll(keys).toEqual(Array.from({ length: 600 }, (_, i) => `n${9999 - i}`));
   });
 
   it('exports matching messages as JSON Lines', async () => {

@@ -37,6 +37,7 @@ describe('the search', () => {
       { name: 'orders', partitions: [{ partition: 0 }, { partition: 1 }] },
     ],
     groups: [{ groupId: 'orders / billing' }],
+    streams: [{ name: 'chat/42' }, { name: 'chat/42' }],
     brokers: [{ nodeId: 3 }],
     pages: [{ path: '/', inNavigation: 'Overview' }],
   };
@@ -45,6 +46,7 @@ describe('the search', () => {
     ['orders', ['/topics/orders', '/groups/orders%20%2F%20billing', '/topics/old-orders']],
     ['orders/1', ['/topics/orders/1']],
     ['BROKER', ['/brokers/3']],
+    ['chat', ['/streams/chat%2F42']],
     ['nothing', []],
   ])(
     'returns links to the topics, partitions, groups and brokers that match "%s"',

@@ -35,34 +35,53 @@ function prepared(term: Term): Test {
   return term.isNot ? (texts) => !test(texts) : test;
 }
 
-function testOf({ field, operator, wanted }: Term): Test {
+function testOf(term: Term): Test {
+  const { field, operator, wanted, endMs } = term;
   // `!=` is the negation of `=`, so a record without the field also matches.
   if (operator === '!=') {
-    const isEqual = testOf({ field, operator: '=', wanted, isNot: false });
+    const isEqual = testOf({ ...term, operator: '=' });
     return (texts) => !isEqual(texts);
   }
   const lower = wanted.toLowerCase();
-  const holds = (text: string): boolean =>
-    operator === ':' ? text.toLowerCase().includes(lower) : compares(text, operator, wanted);
+  const isOrder = operator !== ':' && operator !== '=';
+  const holds = (text: string | undefined): boolean => {
+    if (text === undefined) return !isOrder && holds('null');
+    if (operator !== ':') return compares(text, operator, wanted);
+    return spellingsOf(text).some((one) => one.includes(lower));
+  };
+  // Of the JSON values, only strings have an order as text.
+  const isComparable = (json: string): boolean =>
+    !isOrder || json.startsWith('"') || NUMBER.test(wanted);
   switch (field.kind) {
     case 'any':
       return (texts) => texts.all().some((text) => text.includes(lower));
     case 'key':
-      return (texts) => holds(texts.key ?? 'null');
+      return (texts) => holds(texts.key);
     case 'value': {
       const { path } = field;
-      if (path.length === 0) return (texts) => holds(texts.value ?? 'null');
+      if (path.length === 0) return (texts) => holds(texts.value);
       return ({ value }) =>
-        value !== undefined && valuesAt(value, path).some((json) => holds(textOfJson(json)));
+        value !== undefined &&
+        valuesAt(value, path).some((json) => isComparable(json) && holds(textOfJson(json)));
     }
     case 'header':
       return (texts) => texts.headers(field.name).some(holds);
     default: {
       const number = Number(wanted);
-      const isSame = operator === ':' ? '=' : operator;
-      return ({ record }) => isOrdered(numberOf(record, field.kind) - number, isSame);
+      if (endMs !== undefined)
+        return ({ record }) => record.timestampMs >= number && record.timestampMs < endMs;
+      return ({ record }) => isOrdered(numberOf(record, field.kind) - number, operator);
     }
   }
+}
+
+const JSON_ESCAPE = /\\(?:u[\dA-Fa-f]{4}|["\\/bfnrt])/g;
+
+/** The text in lower case, and also without its JSON escapes, such as Python's `M\u00fcller`. */
+function spellingsOf(text: string): string[] {
+  if (!text.includes('\\')) return [text.toLowerCase()];
+  const plain = text.replaceAll(JSON_ESCAPE, (escape) => textOfJson(`"${escape}"`));
+  return [text.toLowerCase(), plain.toLowerCase()];
 }
 
 function numberOf(record: FilteredRecord, kind: 'partition' | 'offset' | 'time' | 'size'): number {
@@ -71,19 +90,19 @@ function numberOf(record: FilteredRecord, kind: 'partition' | 'offset' | 'time' 
 }
 
 const WHOLE = /^-?\d{1,40}$/;
-const NUMBER = /^-?\d{1,40}(?:\.\d{1,40})?(?:[eE][+-]?\d{1,3})?$/;
+export const NUMBER = /^-?\d{1,40}(?:\.\d{1,40})?(?:[eE][+-]?\d{1,3})?$/;
 
 /**
- * Compares numbers numerically, including integers beyond double precision. Other text is compared
- * lexicographically, which works for ISO dates.
+ * Compares numbers numerically, including integers beyond double precision. Only a number is above
+ * or below a number. Other text is compared lexicographically, which works for ISO dates.
  */
 function compares(text: string, operator: Operator, wanted: string): boolean {
   if (WHOLE.test(text) && WHOLE.test(wanted)) {
     const difference = BigInt(text) - BigInt(wanted);
     return isOrdered(difference < 0n ? -1 : difference > 0n ? 1 : 0, operator);
   }
-  if (NUMBER.test(text) && NUMBER.test(wanted)) {
-    return isOrdered(Number(text) - Number(wanted), operator);
+  if (NUMBER.test(wanted)) {
+    return NUMBER.test(text) && isOrdered(Number(text) - Number(wanted), operator);
   }
   return isOrdered(text < wanted ? -1 : text > wanted ? 1 : 0, operator);
 }
@@ -128,18 +147,18 @@ class RecordTexts {
    * The values of all headers with this name, ignoring case. Without a name, returns the names and
    * values of all headers.
    */
-  headers(name: string | undefined): string[] {
+  headers(name: string | undefined): (string | undefined)[] {
     const { headers } = this.record;
     if (name === undefined) return headers.flatMap((one) => [one.key, decoded(one.value) ?? '']);
     const wanted = name.toLowerCase();
     return headers
       .filter((one) => one.key.toLowerCase() === wanted)
-      .map((one) => decoded(one.value) ?? 'null');
+      .map((one) => decoded(one.value));
   }
 
   all(): readonly string[] {
-    this.lowerCase ??= [this.key ?? '', this.value ?? '', ...this.headers(undefined)].map((text) =>
-      text.toLowerCase(),
+    this.lowerCase ??= [this.key, this.value, ...this.headers(undefined)].flatMap((text) =>
+      spellingsOf(text ?? ''),
     );
     return this.lowerCase;
   }

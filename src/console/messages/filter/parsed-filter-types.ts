@@ -17,7 +17,10 @@ export interface Term {
   readonly field: Field;
   /** `:` tests whether the text contains `wanted`. For numbers it is the same as `=`. */
   readonly operator: Operator;
+  /** For a time, milliseconds since 1970. */
   readonly wanted: string;
+  /** For a time that is tested for equality: the end of the day or minute that it names. */
+  readonly endMs?: number;
 }
 
 export type Filter = readonly (readonly Term[])[];

@@ -1,6 +1,7 @@
 /** The broker calls needed to read a topic. */
 import type { FlotillaConnection } from '../../../client/connection/open-connection.ts';
 import { BrokerError } from '../../../model/errors.ts';
+import { baseOffsetAt, lastOffsetDeltaAt } from '../../../record/batch-header.ts';
 
 export type Source = Pick<FlotillaConnection, 'fetch' | 'listOffsets' | 'subscribe'>;
 
@@ -20,6 +21,11 @@ export interface Range {
 
 export function isOutOfRange(error: unknown): boolean {
   return error instanceof BrokerError && error.errorName === 'OFFSET_OUT_OF_RANGE';
+}
+
+/** The offset after a batch. */
+export function endOf(batch: Uint8Array): number {
+  return baseOffsetAt(batch) + lastOffsetDeltaAt(batch) + 1;
 }
 
 const CALLS_MAX = 16;

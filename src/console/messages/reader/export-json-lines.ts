@@ -1,92 +1,74 @@
-/**
- * Exports the records that match a filter as JSON Lines. The export runs from a given position up
- * to the end offsets that the partitions had when it began.
- */
+/** Exports all matches of a search as JSON Lines, up to the records that exist when it begins. */
+import {
+  awaitTransactions,
+  openTransactionMessage,
+  SHORT_TRANSACTION_WAIT_MS,
+} from '../../../api/read-range.ts';
 import { jsonLineOf } from '../../../record/json-line.ts';
-import type { Matches } from '../filter/match-filter.ts';
-import { MergedReader, type Progress, type ReadOptions } from './merged-reader.ts';
-import { PartitionCursor, type Kept } from './partition-cursor.ts';
-import type { PartitionPosition } from './resolve-start-offsets.ts';
+import { forEach, type TopicSource } from './broker-fetch-interface.ts';
+import { inTimeOrder } from './merged-reader.ts';
 import type { ReadRecord } from './read-record.ts';
-import type { TopicSource } from './broker-fetch-interface.ts';
+import { listOffsetOf, RecordQuery, type Search, type Tally } from './record-query.ts';
 
-export interface ExportOptions extends ReadOptions {
+export interface ExportOptions {
   readonly source: TopicSource;
-  readonly matches: Matches | undefined;
-  readonly positions: readonly PartitionPosition[];
+  readonly search: Search;
   readonly linesMax: number;
-  readonly bytesMax: number;
-  /** Writes the next part of the file. The export waits for it before continuing. */
-  readonly write: (text: string) => Promise<void> | void;
+  readonly charactersMax: number;
+  /** Ends the export with the lines that it has. */
+  readonly signal: AbortSignal;
+  readonly onProgress?: (tally: Tally) => void;
 }
 
-export interface ExportEnd {
-  readonly why: 'complete' | 'lines' | 'bytes' | 'stopped';
-  readonly lines: number;
-  readonly bytes: number;
-  /** The number of unreadable records that were skipped. */
-  readonly unreadable: number;
-  readonly progress: Progress;
+export interface Exported {
+  readonly why: 'complete' | 'limit' | 'stopped';
+  /** Oldest first, each with its line feed. */
+  readonly lines: string[];
+  readonly tally: Tally;
 }
 
-interface Line extends Kept {
-  /** The record as a line of JSON. Undefined if the record is unreadable. */
-  readonly text: string | undefined;
-}
-
-const LINES_AT_ONCE = 200;
-/**
- * How many lines are read ahead per partition. The number is small, because each line holds a whole
- * record.
- */
-const LINES_AHEAD = 16;
-
-export async function exportLines(options: ExportOptions): Promise<ExportEnd> {
-  const { linesMax, bytesMax, write, signal } = options;
-  const reader = readerOf(options);
-  let [lines, bytes, unreadable] = [0, 0, 0];
-  const endWith = (why: ExportEnd['why']): ExportEnd => {
-    return { why, lines, bytes, unreadable, progress: reader.progress };
+export async function exportLines(options: ExportOptions): Promise<Exported> {
+  const { source, search, linesMax, charactersMax, signal, onProgress } = options;
+  await awaitOpenTransactions(options);
+  const query = await RecordQuery.open(source, search);
+  const lines: { partition: number; timestampMs: number; text: string }[] = [];
+  const full = new AbortController();
+  let characters = 0;
+  await query.scan({
+    signal: AbortSignal.any([signal, full.signal]),
+    mustBeWhole: true,
+    onProgress: () => onProgress?.(query.tally),
+    onBatch: (found) => {
+      for (const record of found) {
+        if (record.fault !== undefined) continue;
+        if (lines.length >= linesMax || characters >= charactersMax) return full.abort();
+        const { partition, timestampMs } = record;
+        const text = `${jsonLineOf({ topic: source.topic, partition }, asSent(record))}\n`;
+        characters += text.length;
+        lines.push({ partition, timestampMs, text });
+      }
+    },
+  });
+  const { tally } = query;
+  return {
+    why: full.signal.aborted ? 'limit' : signal.aborted ? 'stopped' : 'complete',
+    lines: inTimeOrder(lines).map(({ text }) => text),
+    tally,
   };
-  for (;;) {
-    const some = await reader.next(Math.min(LINES_AT_ONCE, linesMax - lines), options);
-    const texts = some.flatMap(({ text }) => text ?? []);
-    unreadable += some.length - texts.length;
-    if (texts.length > 0) await write(texts.join(''));
-    lines += texts.length;
-    bytes += texts.reduce((sum, text) => sum + text.length, 0);
-    if (signal?.aborted === true) return endWith('stopped');
-    if (some.length === 0) return endWith('complete');
-    if (lines >= linesMax) return endWith(reader.isAtEnd ? 'complete' : 'lines');
-    if (bytes >= bytesMax) return endWith(reader.isAtEnd ? 'complete' : 'bytes');
-  }
 }
 
-function readerOf({ source, matches, positions }: ExportOptions): MergedReader<Line> {
-  const { topic } = source;
-  const cursors = positions.map(({ partition, at, start, end }) => {
-    const lineOf = (record: ReadRecord): Line | undefined => {
-      const { offset, timestampMs, fault } = record;
-      // The last batch may extend past `end`.
-      if (offset >= end) return undefined;
-      const kept = { partition, offset, timestampMs };
-      if (fault !== undefined) return { ...kept, text: undefined };
-      if (matches !== undefined && !matches(record)) return undefined;
-      return { ...kept, text: `${jsonLineOf({ topic, partition }, asSent(record))}\n` };
-    };
-    return new PartitionCursor<Line>({
-      source,
-      partition,
-      direction: 'newer',
-      at,
-      itemsMax: LINES_AHEAD,
-      logStart: start,
-      logEnd: end,
-      stopAt: end,
-      take: lineOf,
+/** An open transaction hides the committed records after its first one. */
+async function awaitOpenTransactions({ source, search, signal }: ExportOptions): Promise<void> {
+  const deadlineMs = performance.now() + SHORT_TRANSACTION_WAIT_MS;
+  await forEach(search.partitions, async (partition) => {
+    const list = listOffsetOf(source, partition);
+    const { offset: end = 0 } = await list({ kind: 'latest' });
+    await awaitTransactions(list, end, (offset, delayMs) => {
+      if (signal.aborted || performance.now() >= deadlineMs)
+        throw new Error(openTransactionMessage({ topic: source.topic, partition }, offset));
+      return new Promise((resolve) => setTimeout(resolve, delayMs));
     });
   });
-  return new MergedReader(cursors, 'newer');
 }
 
 /**

@@ -1,37 +1,24 @@
 /**
- * Follows newly committed records for display. If records arrive too fast for a person to read, the
- * latest ones are kept and the rest are only counted. Each partition has a subscription, and the
- * broker may send more records only once the earlier ones are processed. A partition that still
- * falls far behind skips ahead to near its log end.
+ * Follows the newly committed records of a query. Each partition has a subscription, and the broker
+ * may send more records only once the earlier ones are processed. After a lost connection, it
+ * resumes where it stopped. A partition that falls far behind skips ahead to near its log end.
  */
 import type { TopicPartition } from '../../../model/topic-partition.ts';
 import { orAborted } from '../../../platform/timers.ts';
-import { baseOffsetAt, lastOffsetDeltaAt, recordsCountAt } from '../../../record/batch-header.ts';
-import type { Matches } from '../filter/match-filter.ts';
-import { recordsIn, rowOf, type Row } from './read-record.ts';
-import type { Source, TopicSource } from './broker-fetch-interface.ts';
+import { recordsCountAt } from '../../../record/batch-header.ts';
+import { inTimeOrder } from './merged-reader.ts';
+import { rowOf, type Row } from './read-record.ts';
+import type { RecordQuery } from './record-query.ts';
+import { endOf, type Source } from './broker-fetch-interface.ts';
 import type { FieldColumn } from '../filter/parsed-filter-types.ts';
 
 export interface TailOptions {
-  readonly source: TopicSource;
-  readonly matches: Matches | undefined;
+  readonly query: RecordQuery;
   readonly columns?: readonly FieldColumn[] | undefined;
   /** The start offset for each partition. */
-  readonly from: readonly { readonly partition: number; readonly at: number }[];
-  /** The maximum number of rows that are buffered between two calls to `take`. */
+  readonly from: ReadonlyMap<number, number>;
+  /** Of the rows that arrive between two calls to `take`, only the newest this many are kept. */
   readonly rowsMax: number;
-}
-
-export interface TailUpdate {
-  /** The new rows, oldest first. */
-  readonly rows: readonly Row[];
-  /**
-   * The number of records that matched the filter but were left out of `rows`, because more than
-   * `rowsMax` arrived.
-   */
-  readonly skipped: number;
-  /** The number of records that were never read, because the tail skipped ahead. */
-  readonly unread: number;
 }
 
 const CREDIT_BYTES_ALL = 16 * 1024 * 1024;
@@ -44,15 +31,15 @@ const RESUME_BEFORE_END = 1000;
 export class LiveTail {
   /** The next offset to process in each partition. */
   readonly reached = new Map<number, number>();
+  /** The number of offsets that were never read, because the tail skipped ahead. */
+  unread = 0;
   private readonly options: TailOptions;
   private readonly creditBytes: number;
   private rows: Row[] = [];
-  private skipped = 0;
-  private unread = 0;
 
   constructor(options: TailOptions) {
     this.options = options;
-    const share = Math.floor(CREDIT_BYTES_ALL / Math.max(options.from.length, 1));
+    const share = Math.floor(CREDIT_BYTES_ALL / Math.max(options.from.size, 1));
     this.creditBytes = Math.min(Math.max(share, CREDIT_BYTES_MIN), CREDIT_BYTES_MAX);
   }
 
@@ -64,7 +51,7 @@ export class LiveTail {
     if (signal.aborted) end();
     try {
       const { from } = this.options;
-      const follows = from.map(({ partition, at }) => this.follow(partition, at, stop.signal));
+      const follows = [...from].map(([partition, at]) => this.follow(partition, at, stop.signal));
       // On abort, do not wait for calls that are blocked on an unreachable broker.
       await orAborted(Promise.all(follows), stop.signal);
     } finally {
@@ -73,15 +60,13 @@ export class LiveTail {
     }
   }
 
-  /** Returns what has arrived since the last call. */
-  take(): TailUpdate {
-    const { rows, skipped, unread } = this;
-    [this.rows, this.skipped, this.unread] = [[], 0, 0];
-    return { rows: rows.toSorted((a, b) => a.timestampMs - b.timestampMs), skipped, unread };
+  /** Returns the rows that have arrived since the last call, oldest first. */
+  take(): Row[] {
+    return inTimeOrder(this.rows.splice(0));
   }
 
   private async follow(partition: number, from: number, signal: AbortSignal): Promise<void> {
-    const { topic, use } = this.options.source;
+    const { topic, use } = this.options.query.source;
     for (let next = from; !signal.aborted;) {
       // `use` reconnects and retries after a failure, and throws if it has to give up.
       const end = await use((broker) =>
@@ -101,18 +86,11 @@ export class LiveTail {
   }
 
   private async inspect(batch: Uint8Array, partition: number, from: number): Promise<void> {
-    const { matches, columns, rowsMax } = this.options;
-    const records = await recordsIn(batch, { topic: this.options.source.topic, partition });
-    const found = records.filter(
-      (record) =>
-        record.offset >= from &&
-        (matches === undefined || record.fault !== undefined || matches(record)),
-    );
+    const { query, columns, rowsMax } = this.options;
+    const { found } = await query.select(partition, batch, { start: from, end: Infinity });
     this.rows.push(...found.slice(-rowsMax).map((record) => rowOf(record, columns)));
-    const surplus = Math.max(0, this.rows.length - rowsMax);
-    this.rows.splice(0, surplus);
-    this.skipped += surplus + Math.max(0, found.length - rowsMax);
-    this.reached.set(partition, endOf(batch));
+    if (this.rows.length > rowsMax) this.rows = inTimeOrder(this.rows).slice(-rowsMax);
+    this.reached.set(partition, Math.max(from, endOf(batch)));
   }
 }
 
@@ -156,7 +134,11 @@ function followOnce(broker: Source, options: FollowOptions): Promise<FollowEnd> 
         const last = batches.at(-1);
         if (last !== undefined) reached = Math.max(reached, endOf(last));
         inspecting = inspecting.then(async () => {
-          for (const batch of batches) await inspect(batch, startsAt);
+          let next = startsAt;
+          for (const batch of batches) {
+            await inspect(batch, next);
+            next = Math.max(next, endOf(batch));
+          }
           const bytes = batches.reduce((sum, batch) => sum + batch.length, 0);
           const records = batches.reduce((sum, batch) => sum + recordsCountAt(batch), 0);
           subscription.addCredit(bytes, records);
@@ -178,8 +160,4 @@ function followOnce(broker: Source, options: FollowOptions): Promise<FollowEnd> 
       },
     );
   });
-}
-
-function endOf(batch: Uint8Array): number {
-  return baseOffsetAt(batch) + lastOffsetDeltaAt(batch) + 1;
 }

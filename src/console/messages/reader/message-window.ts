@@ -3,21 +3,17 @@
  * grows at one end and drops rows at the other. Dropped rows are read again if the user pages back
  * to them.
  */
-import type { Matches } from '../filter/match-filter.ts';
-import { MergedReader, type Progress, type ReadOptions } from './merged-reader.ts';
+import { MergedReader } from './merged-reader.ts';
 import { PartitionCursor, type Direction } from './partition-cursor.ts';
-import type { PartitionPosition } from './resolve-start-offsets.ts';
-import { rowOf, type Row } from './read-record.ts';
-import type { TopicSource } from './broker-fetch-interface.ts';
+import type { Row } from './read-record.ts';
+import type { ReadOptions, RecordQuery } from './record-query.ts';
 import type { FieldColumn } from '../filter/parsed-filter-types.ts';
 
 export interface WindowOptions {
-  readonly source: TopicSource;
-  readonly matches: Matches | undefined;
+  readonly query: RecordQuery;
   readonly columns?: readonly FieldColumn[] | undefined;
-  readonly positions: readonly PartitionPosition[];
-  /** Rows that are already loaded. Paging continues before the first of them and after the last. */
-  readonly rows?: readonly Row[];
+  /** For each partition, the offset at which the newer records begin. */
+  readonly at: ReadonlyMap<number, number>;
 }
 
 export const WINDOW_ROWS_MAX = 1000;
@@ -28,13 +24,12 @@ const ROWS_AHEAD_OF_ONE_MIN = 8;
 
 export class MessageWindow {
   /** The rows in the window, oldest first. */
-  rows: readonly Row[];
+  rows: readonly Row[] = [];
   private readonly options: WindowOptions;
-  private readonly readers: Readonly<Record<Direction, MergedReader<Row>>>;
+  private readonly readers: Readonly<Record<Direction, MergedReader>>;
 
   constructor(options: WindowOptions) {
     this.options = options;
-    this.rows = options.rows ?? [];
     this.readers = { older: readerOf(options, 'older'), newer: readerOf(options, 'newer') };
   }
 
@@ -42,31 +37,27 @@ export class MessageWindow {
     return this.readers[direction].isAtEnd;
   }
 
-  progress(direction: Direction): Progress {
-    return this.readers[direction].progress;
-  }
-
-  /** The position after the newest row, for each partition. */
-  get newest(): readonly PartitionPosition[] {
+  /** The offset after the newest row, for each partition. */
+  get newest(): ReadonlyMap<number, number> {
     return this.readers.newer.positions;
   }
 
-  /**
-   * Creates a window for the same query when live tailing stops, so that the user can page on from
-   * there. `rows` are the rows on screen, and become the window's initial contents. `reached` maps
-   * each partition to the first offset that tailing had not read yet.
-   */
-  around(rows: readonly Row[], reached: ReadonlyMap<number, number>): MessageWindow {
-    const oldest = new Map<number, number>();
-    for (const { partition, offset } of rows) {
-      oldest.set(partition, Math.min(offset, oldest.get(partition) ?? offset));
-    }
-    const positions = this.newest.map((position) => {
-      const at = reached.get(position.partition) ?? position.at;
-      const before = oldest.get(position.partition) ?? at;
-      return { ...position, at, before, end: Math.max(at, position.end) };
-    });
-    return new MessageWindow({ ...this.options, positions, rows });
+  /** Adds the rows of a live tail, which has read each partition up to its offset in `reached`. */
+  append(rows: readonly Row[], reached: ReadonlyMap<number, number>, rowsMax: number): void {
+    this.readers.newer.moveTo(reached);
+    this.rows = [...this.rows, ...rows];
+    if (rows.length === 0 || this.rows.length < rowsMax) return;
+    // The tail may have dropped rows too, so the older ones begin before those that remain.
+    this.rows = this.rows.slice(-rowsMax);
+    const oldest = this.rows
+      .toReversed()
+      .map(({ partition, offset }) => [partition, offset] as const);
+    this.readers.older.moveTo(new Map([...this.newest, ...oldest]));
+  }
+
+  dropDeleted(): void {
+    this.rows = this.rows.filter((row) => this.options.query.holds(row));
+    for (const reader of Object.values(this.readers)) reader.dropDeleted();
   }
 
   /**
@@ -74,7 +65,6 @@ export class MessageWindow {
    */
   async read(direction: Direction, count: number, options: ReadOptions = {}): Promise<number> {
     const reader = this.readers[direction];
-    if (direction === 'newer') reader.continue();
     const rows = await reader.next(count, options);
     this.rows =
       direction === 'newer' ? [...this.rows, ...rows] : [...rows.toReversed(), ...this.rows];
@@ -93,25 +83,13 @@ export class MessageWindow {
   }
 }
 
-function readerOf(options: WindowOptions, direction: Direction): MergedReader<Row> {
-  const { source, matches, columns, positions } = options;
-  const ahead = Math.ceil(ROWS_AHEAD_MAX / Math.max(positions.length, 1));
+function readerOf(options: WindowOptions, direction: Direction): MergedReader {
+  const { query, columns } = options;
+  const ahead = Math.ceil(ROWS_AHEAD_MAX / Math.max(options.at.size, 1));
   const itemsMax = Math.min(Math.max(ahead, ROWS_AHEAD_OF_ONE_MIN), ROWS_AHEAD_OF_ONE_MAX);
-  const cursors = positions.map(
-    ({ partition, at, before = at, start, end }) =>
-      new PartitionCursor<Row>({
-        source,
-        partition,
-        direction,
-        itemsMax,
-        at: direction === 'older' ? before : at,
-        logStart: start,
-        logEnd: end,
-        take: (record) => {
-          const isWanted = matches === undefined || record.fault !== undefined || matches(record);
-          return isWanted ? rowOf(record, columns) : undefined;
-        },
-      }),
+  const cursors = [...options.at].map(
+    ([partition, at]) =>
+      new PartitionCursor({ query, columns, partition, direction, itemsMax, at }),
   );
   return new MergedReader(cursors, direction);
 }

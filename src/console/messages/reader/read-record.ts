@@ -16,6 +16,8 @@ export interface ReadRecord extends RecordView {
   readonly fault?: string;
   /** The original bytes, if `key` or `value` was decoded with a schema. */
   readonly sent?: Pick<RecordView, 'key' | 'value'>;
+  /** The parts that name a schema, but could not be decoded with it. */
+  readonly undecoded?: readonly ('key' | 'value')[];
 }
 
 /** The beginning of a key or value. */

@@ -23,7 +23,10 @@ interface PositionedRecord extends FramedRecord {
   readonly offset: number;
 }
 
-type WithOriginal<Item> = Item & { readonly sent?: Pick<FramedRecord, 'key' | 'value'> };
+type WithOriginal<Item> = Item & {
+  readonly sent?: Pick<FramedRecord, 'key' | 'value'>;
+  readonly undecoded?: readonly ('key' | 'value')[];
+};
 
 /**
  * The limit on decoded JSON per batch. All records of a batch are in memory at once, and each may
@@ -45,7 +48,7 @@ export class RegisteredValues {
 
   /**
    * Returns the records with their keys and values decoded. A decoded record keeps its original
-   * bytes in `sent`, and a record that cannot be decoded is returned unchanged.
+   * bytes in `sent`, and a record that cannot be decoded names the parts in `undecoded`.
    */
   async show<Item extends PositionedRecord>(
     topic: string,
@@ -61,14 +64,17 @@ export class RegisteredValues {
       if (jsonBytes > BATCH_JSON_BYTES_MAX) {
         const text = `The batch at offset ${record.offset} of partition ${record.partition} is only partly decoded, because its JSON is too long.`;
         notify({ topic, cause: 'batch', text });
-        break;
+        shown[at] = { ...record, undecoded: ['key', 'value'] };
+        continue;
       }
       const { decoded = {}, failures = [] } = (await decoder.decode(record)) ?? {};
       for (const failure of failures)
         notify({ topic, cause: failure.cause, text: decodeNotice(record, failure) });
+      if (failures.length > 0)
+        shown[at] = { ...record, undecoded: failures.map(({ part }) => part) };
       if (decoded.key === undefined && decoded.value === undefined) continue;
       jsonBytes += (decoded.key?.length ?? 0) + (decoded.value?.length ?? 0);
-      shown[at] = { ...record, ...decoded, sent: { key: record.key, value: record.value } };
+      shown[at] = { ...shown[at]!, ...decoded, sent: { key: record.key, value: record.value } };
     }
     return shown;
   }

@@ -2,10 +2,11 @@
 // far apart they are.
 // Method: a log with seven records, and offset gaps of up to a billion between and after them.
 import { expect, it } from 'vitest';
-import type { FetchRequest } from '../../../../src/api/broker-api.ts';
+import type { FetchRequest, ListOffsetsRequest } from '../../../../src/api/broker-api.ts';
 import { PartitionCursor } from '../../../../src/console/messages/reader/partition-cursor.ts';
 import type { Direction } from '../../../../src/console/messages/reader/partition-cursor.ts';
 import type { Source } from '../../../../src/console/messages/reader/broker-fetch-interface.ts';
+import { RecordQuery } from '../../../../src/console/messages/reader/record-query.ts';
 import { offset, term } from '../../../../src/model/ids.ts';
 import {
   baseOffsetAt,
@@ -46,7 +47,10 @@ function sparseLog(skippedMax: number) {
       leaderEpoch: term(1),
     };
   };
-  return Object.assign(log, { source: { fetch } as unknown as Source });
+  const listOffsets = async ({ at }: ListOffsetsRequest) => ({
+    offset: at.kind === 'latest' ? END : 0,
+  });
+  return Object.assign(log, { source: { fetch, listOffsets } as unknown as Source });
 }
 
 it.each<[Direction, number, number]>([
@@ -57,16 +61,11 @@ it.each<[Direction, number, number]>([
   'the console reads records that are up to a billion offsets apart with a bounded number of fetches (direction: %s, case %#)',
   async (direction, at, skippedMax) => {
     const log = sparseLog(skippedMax);
-    const cursor = new PartitionCursor({
-      source: { topic: 'table', use: (call) => call(log.source) },
-      partition: 0,
-      direction,
-      at,
-      logStart: 0,
-      logEnd: END,
-      itemsMax: 10,
-      take: (record) => record,
-    });
+    const query = await RecordQuery.open(
+      { topic: 'table', use: (call) => call(log.source) },
+      { filter: [[]], partitions: [0] },
+    );
+    const cursor = new PartitionCursor({ query, partition: 0, direction, at, itemsMax: 10 });
     const found: number[] = [];
     while (!cursor.isAtEnd || cursor.items.length > 0) {
       expect(log.fetches).toBeLessThan(skippedMax === END ? 250 : 1000);
@@ -74,5 +73,7 @@ it.each<[Direction, number, number]>([
       if (!cursor.isAtEnd) await cursor.fill();
     }
     expect(found).toEqual(direction === 'newer' ? OFFSETS : OFFSETS.toReversed());
+    await query.scan({ onBatch: () => undefined });
+    expect(query.tally).toMatchObject({ matches: OFFSETS.length, left: 0 });
   },
 );

@@ -1,10 +1,10 @@
-// Goal: a live tail shows new records, counts those that it drops, and survives a leader change.
+// Goal: a live tail shows new records, counts its matches, and survives a leader change.
 // Method: real in-process brokers.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { FlotillaConnection } from '../../../../src/client/connection/node-connection.ts';
-import { matcherOf } from '../../../../src/console/messages/filter/match-filter.ts';
 import { parseFilter } from '../../../../src/console/messages/filter/parse-filter.ts';
-import { LiveTail, type TailUpdate } from '../../../../src/console/messages/reader/live-tail.ts';
+import { LiveTail } from '../../../../src/console/messages/reader/live-tail.ts';
+import { RecordQuery } from '../../../../src/console/messages/reader/record-query.ts';
 import { retryingSource } from '../../../../src/console/messages/reader/retry-broker-reads.ts';
 import { startCluster, type TestCluster } from '../../../../src/testing/index.ts';
 import { produceText } from '../../../support/text-records.ts';
@@ -31,29 +31,27 @@ interface Tailing {
   until(isEnough: (all: { values: string[]; skipped: number }) => boolean): Promise<void>;
 }
 
-function follow(topic: string, options: { filter?: string; rowsMax?: number } = {}): Tailing {
+async function follow(
+  topic: string,
+  options: { filter?: string; rowsMax?: number } = {},
+): Promise<Tailing> {
   const { filter = '', rowsMax = 1000 } = options;
   const stop = new AbortController();
   const use = retryingSource(() => Promise.resolve(client), stop.signal);
   const partitions = topic === 'orders' ? [0, 1] : [0];
-  const tail = new LiveTail({
-    source: { topic, use },
-    matches: matcherOf(parseFilter(filter, 0)),
-    from: partitions.map((partition) => ({ partition, at: 0 })),
-    rowsMax,
-  });
-  const all = { values: [] as string[], skipped: 0 };
-  const add = ({ rows, skipped }: TailUpdate): void => {
-    all.skipped += skipped;
-    all.values.push(...rows.map(({ value }) => new TextDecoder().decode(value!.bytes)));
-  };
+  const query = await RecordQuery.open(
+    { topic, use },
+    { filter: parseFilter(filter, 0), partitions },
+  );
+  const tail = new LiveTail({ query, from: await query.offsetsAt({ kind: 'start' }), rowsMax });
+  const values: string[] = [];
   return {
     done: tail.run(stop.signal),
     stop,
     until: async (isEnough) => {
       for (;;) {
-        add(tail.take());
-        if (isEnough(all)) return;
+        values.push(...tail.take().map(({ value }) => new TextDecoder().decode(value!.bytes)));
+        if (isEnough({ values, skipped: query.tally.matches - values.length })) return;
         await new Promise((resolve) => setTimeout(resolve, 10));
       }
     },
@@ -62,7 +60,7 @@ function follow(topic: string, options: { filter?: string; rowsMax?: number } = 
 
 describe('a live tail', () => {
   it('delivers new records from all partitions across a leader change', async () => {
-    const tailing = follow('orders');
+    const tailing = await follow('orders');
     await produceText(client, 'orders', ['a', 'b'], 0);
     await produceText(client, 'orders', ['c'], 1);
     await tailing.until(({ values }) => values.length === 3);
@@ -78,13 +76,13 @@ describe('a live tail', () => {
   it('delivers the newest records that match its filter, and reports how many it skipped because of the row limit', async () => {
     const values = Array.from({ length: 500 }, (_, i) => `n${i}`);
     await produceText(client, 'orders', values, 1);
-    const few = follow('orders', { rowsMax: 10, filter: 'n' });
+    const few = await follow('orders', { rowsMax: 10, filter: 'n' });
     await few.until(
       (all) => all.values.length + all.skipped === 500 && all.values.includes('n499'),
     );
     few.stop.abort();
     await few.done;
-    const filtered = follow('orders', { filter: 'value = n7' });
+    const filtered = await follow('orders', { filter: 'value = n7' });
     await filtered.until((all) => all.values.join() === 'n7' && all.skipped === 0);
     filtered.stop.abort();
     await filtered.done;
@@ -92,7 +90,7 @@ describe('a live tail', () => {
 
   it('reports that the topic was deleted', async () => {
     await produceText(client, 'gone', ['x']);
-    const tailing = follow('gone');
+    const tailing = await follow('gone');
     const failed = expect(tailing.done).rejects.toMatchObject({
       errorName: 'UNKNOWN_TOPIC_OR_PARTITION',
     });

@@ -30,7 +30,9 @@ interface Log {
 export class MemoryTopic {
   readonly source: TopicSource = { topic: 'demo', use: (call) => call(this.api) };
   private readonly logs: Log[] = [];
-  private readonly api: Source = {
+  /** Limits fetches further, so that small topics need many. */
+  fetchBytesMax = Infinity;
+  readonly api: Source = {
     fetch: (request) => this.fetch(request),
     listOffsets: (request) => this.listOffsets(request),
     subscribe: () => {
@@ -40,6 +42,10 @@ export class MemoryTopic {
 
   get partitions(): number[] {
     return [...this.logs.keys()];
+  }
+
+  get offsets() {
+    return this.logs.map(({ start, times }) => ({ startOffset: start, endOffset: times.length }));
   }
 
   append(partition: number, records: readonly MemoryRecord[]): void {
@@ -63,14 +69,16 @@ export class MemoryTopic {
 
   private async fetch(request: FetchRequest) {
     const { batches, times, start } = this.logs[request.partition]!;
-    const { offset: from, bytesMax } = request;
+    const from = request.offset;
+    const bytesMax = Math.min(request.bytesMax, this.fetchBytesMax);
     if (from < start || from > times.length) throw new BrokerError('OFFSET_OUT_OF_RANGE');
     const behind = batches.filter(
       (batch) => baseOffsetAt(batch) + lastOffsetDeltaAt(batch) >= from,
     );
     let bytes = 0;
+    const sent = behind.filter((batch, i) => (bytes += batch.length) <= bytesMax || i === 0);
     return {
-      batches: behind.filter((batch, i) => (bytes += batch.length) <= bytesMax || i === 0),
+      batches: sent,
       highWatermark: offset(times.length),
       logStartOffset: offset(start),
       leaderEpoch: term(1),

@@ -2,7 +2,6 @@
 // Method: an in-process broker, behind a connection that delays or fails chosen requests.
 import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest';
 import type { FlotillaConnection } from '../../../../src/client/connection/node-connection.ts';
-import { matcherOf } from '../../../../src/console/messages/filter/match-filter.ts';
 import { parseFilter } from '../../../../src/console/messages/filter/parse-filter.ts';
 import type { Source } from '../../../../src/console/messages/reader/broker-fetch-interface.ts';
 import { MessageFeed } from '../../../../src/console/messages/message-feed.ts';
@@ -23,9 +22,8 @@ afterEach(() => void vi.restoreAllMocks());
 afterAll(() => cluster[Symbol.asyncDispose]());
 
 const search = (text: string, partitions = [0]) => ({
-  partitions,
+  search: { partitions, filter: parseFilter(text, 0) },
   position: { kind: 'end' } as const,
-  matches: matcherOf(parseFilter(text, 0)),
 });
 
 /**
@@ -53,10 +51,10 @@ it.each(['listOffsets', 'fetch'] as const)(
     const replaced = feed.open(search('tea'));
     await expect.poll(() => respond).toBeDefined();
     await feed.open(search('tea', []));
-    const shown = [feed.rows.value, feed.progress.value, feed.nextOffsets.value];
+    const shown = [feed.rows.value, feed.found.value, feed.activity.value];
     respond!();
     await replaced;
-    expect([feed.rows.value, feed.progress.value, feed.nextOffsets.value]).toEqual(shown);
+    expect([feed.rows.value, feed.found.value, feed.activity.value]).toEqual(shown);
   },
 );
 

@@ -7,6 +7,7 @@ import {
   type Term,
 } from '../../../../src/console/messages/filter/parsed-filter-types.ts';
 import { valuesAt } from '../../../../src/console/messages/filter/json-path.ts';
+import { describeTerm } from '../../../../src/console/messages/filter/describe-filter.ts';
 import { matcherOf } from '../../../../src/console/messages/filter/match-filter.ts';
 import { parseFilter } from '../../../../src/console/messages/filter/parse-filter.ts';
 
@@ -81,6 +82,20 @@ describe('a filter', () => {
     'refused OR paid',
     'paid AND ada',
     "key:'order-17'",
+    'value.customer.id == 42',
+    'value.status <> OPEN',
+    'refused or paid',
+    'refused || paid && ada',
+    'paid and not key:18',
+    '!refused',
+    'offset:>100',
+    'key contains 17',
+    'value.items[1].sku = x2',
+    'value.items[*].sku = x2',
+    'key = “order-17”',
+    '"status":"paid"',
+    'time > 2 h ago paid',
+    'time > 2 hours',
   ])('matches a record that satisfies its conditions (filter: %s)', (text) => {
     expect(matches(text)).toBe(true);
   });
@@ -115,7 +130,9 @@ describe('a filter', () => {
   it.each([
     ['http://example.com/a=b', 'http://example.com/a=b'],
     ['14:03', '14:03'],
-    ['order:17', 'order:17'],
+    ['"order:17"', 'order:17'],
+    ['YQ==', 'YQ=='],
+    ['error:', 'error:'],
     ['a-b', 'a-b'],
     ['key', 'key'],
     ["don't", "don't"],
@@ -126,6 +143,62 @@ describe('a filter', () => {
       expect(parseFilter(text, NOW)).toEqual([[term]]);
     },
   );
+
+  it.each([
+    ['status:paid', 'status'],
+    ['customer.id=42', 'customer.id'],
+    ['amount>5', 'amount'],
+    ['status == paid', 'status'],
+    ['status =paid', 'status'],
+    ['value.status', 'value.status'],
+    ['value.amount => 5', 'value.amount =>'],
+    ['key ~ order', 'key ~'],
+    ['value.status in (a, b)', 'value.status in'],
+    ['key:order-*', 'order-*'],
+    ['(a OR b) c', '(a'],
+    ['not found', 'not found'],
+    ['paid and', 'and'],
+    ['value.amount > 1,000', '1,000'],
+    ['time > 10', '10'],
+    ['time > 10:00 pm', '10:00 pm'],
+    ['time > 2 months ago', '2 months ago'],
+    ['time = now', 'now'],
+    ['time > 2026-02-02 time < 2026-02-01', '2026-02-01'],
+  ])('rejects %s, which would find nothing, and marks %s', (text, marked) => {
+    expect(errorOf(text).split(': ')[0]).toBe(marked);
+  });
+
+  it('orders only numbers against a number, and only strings against a text', () => {
+    const amounts = ['1001', '"1200.50"', '999', 'null', '"n/a"', 'true', '{}', '"2026-02-01"'];
+    const found = (text: string) =>
+      amounts.filter((one) => matches(text, { ...ORDER, value: bytes(`{"amount":${one}}`) }));
+    expect(found('value.amount > 1000')).toEqual(['1001', '"1200.50"']);
+    expect(found('value.amount > 2026-01-01')).toEqual(['"n/a"', '"2026-02-01"']);
+    expect(matches('value > a', { ...ORDER, value: null as never })).toBe(false);
+  });
+
+  it.each(['Müller', 'value:müller', 'value.to:Müller', 'value.to.name = Müller', 'a/b', 'u00fc'])(
+    'finds text that JSON has escaped (filter: %s)',
+    (text) => {
+      const value = bytes(String.raw`{"to":{"name":"M\u00fcller"},"path":"a\/b"}`);
+      expect(matches(text, { ...ORDER, value })).toBe(true);
+      expect(matches(`-${text}`, { ...ORDER, value })).toBe(false);
+    },
+  );
+
+  it.each([
+    ['time > 10:00 time < 14:00', 'after 8 Jan 2027, 10:00:00; before 8 Jan 2027, 14:00:00'],
+    ['time < 02:00 time > 22:00', 'before 8 Jan 2027, 02:00:00; after 7 Jan 2027, 22:00:00'],
+    ['time >= 2027-01-07 08:00', 'at or after 7 Jan 2027, 08:00:00'],
+    ['time > yesterday 08:00', 'after 7 Jan 2027, 08:00:00'],
+    ['time <= 2027-01-07', 'before 8 Jan 2027, 00:00:00'],
+    ['time:2026-12-30', 'from 30 Dec 2026, 00:00:00 to 30 Dec 2026, 23:59:59'],
+    ['time:today', 'from 8 Jan 2027, 00:00:00 to 8 Jan 2027, 23:59:59'],
+    ['time = 13:05', 'from 8 Jan 2027, 13:05:00 to 8 Jan 2027, 13:05:59'],
+  ])('at 13:35 on 8 January, reads %s as: %s', (text, wanted) => {
+    const terms = parseFilter(text, new Date(2027, 0, 8, 13, 35).getTime()).flat();
+    expect(terms.map(describeTerm).join('; ').replaceAll('time is ', '')).toBe(wanted);
+  });
 
   it('reports a syntax error with its position', () => {
     expect(
@@ -146,7 +219,7 @@ describe('a filter', () => {
       [
         "customer.id: "customer.id" is not a field. For a field in JSON values, write value.customer.id; others are key, header.NAME, partition, offset, time and size. To search for the text, put it in quotes.",
         "abc: "abc" is not a whole number.",
-        "someday: "someday" is not a time. Write 14:03, "2 h ago" or 2026-01-31.",
+        "someday: "someday" is not a time. Write 14:03, 2 h ago or 2026-01-31.",
         "key:: key needs a value after the :.",
         ""no end: The opening " is not closed. Add another " after the text.",
         "partition.x: partition has no subfields.",

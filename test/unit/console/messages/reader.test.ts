@@ -2,7 +2,6 @@
 // directions. Method: random in-memory topics, checked against a simple sort.
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { matcherOf } from '../../../../src/console/messages/filter/match-filter.ts';
 import { parseFilter } from '../../../../src/console/messages/filter/parse-filter.ts';
 import type { Position } from '../../../../src/console/messages/parse-start-position.ts';
 import { exportLines } from '../../../../src/console/messages/reader/export-json-lines.ts';
@@ -10,10 +9,7 @@ import {
   MessageWindow,
   WINDOW_ROWS_MAX,
 } from '../../../../src/console/messages/reader/message-window.ts';
-import {
-  findExportPositions,
-  findPositions,
-} from '../../../../src/console/messages/reader/resolve-start-offsets.ts';
+import { RecordQuery } from '../../../../src/console/messages/reader/record-query.ts';
 import type { Row } from '../../../../src/console/messages/reader/read-record.ts';
 import { parseJsonRecord } from '../../../../src/gateway/json-record.ts';
 import { MemoryTopic } from './memory-topic.ts';
@@ -43,13 +39,14 @@ function topicOf(all: readonly { partition: number; count: number }[]): MemoryTo
 }
 
 async function windowAt(
-  topic: MemoryTopic,
+  { source, partitions }: Pick<MemoryTopic, 'source' | 'partitions'>,
   position: Position,
   filter = '',
-): Promise<MessageWindow> {
-  const { source } = topic;
-  const positions = await findPositions(source, topic.partitions, position);
-  return new MessageWindow({ source, positions, matches: matcherOf(parseFilter(filter, 0)) });
+) {
+  const query = await RecordQuery.open(source, { partitions, filter: parseFilter(filter, 0) });
+  return Object.assign(new MessageWindow({ query, at: await query.offsetsAt(position) }), {
+    query,
+  });
 }
 
 function timesOf(rows: readonly Row[]): number[] {
@@ -98,6 +95,7 @@ describe("the sliding window over a topic's records", () => {
     expect(window.rows.length).toBeGreaterThanOrEqual(100);
     expect(window.rows.length).toBeLessThanOrEqual(250);
     topic.append(1, [{ value: 'new', timestampMs: 9000 }]);
+    await window.query.extend();
     expect(await window.read('newer', 10)).toBe(1);
   });
 
@@ -105,18 +103,18 @@ describe("the sliding window over a topic's records", () => {
     const topic = topicOf(Array.from({ length: 900 }, (_, i) => ({ partition: i % 3, count: 9 })));
     const window = await windowAt(topic, { kind: 'end' }, 'value = "at 1010"');
     const stop = new AbortController();
-    const reached: number[] = [];
+    let steps = 0;
     const onProgress = (): void => {
-      reached.push(window.progress('older').reachedMs ?? 0);
-      if (reached.length === 2) stop.abort();
+      steps += 1;
+      if (steps === 2) stop.abort();
     };
     expect(await window.read('older', 10, { signal: stop.signal, onProgress })).toBe(0);
-    const { scanned, left } = window.progress('older');
+    const { scanned, left } = window.query.tally;
     expect(scanned).toBeGreaterThan(0);
     expect(left).toBeGreaterThan(0);
     expect(scanned + left).toBe(8100);
     expect(await window.read('older', 10)).toBe(1);
-    expect(window.progress('older')).toMatchObject({ scanned: 8100, left: 0 });
+    expect(window.query.tally).toMatchObject({ scanned: 8100, left: 0 });
   });
 
   it('shows a damaged batch as one row and continues after it', async () => {
@@ -136,60 +134,55 @@ describe("the sliding window over a topic's records", () => {
           }),
         )) as typeof use,
     };
-    const positions = await findPositions(damaged, [0], { kind: 'end' });
-    const window = new MessageWindow({ source: damaged, positions, matches: undefined });
+    const window = await windowAt({ source: damaged, partitions: [0] }, { kind: 'end' });
     await window.read('older', 10);
     expect(window.rows).toEqual([
       expect.objectContaining({ offset: 0, fault: expect.any(String) }),
     ]);
+    expect(window.query.tally).toMatchObject({ damaged: 1, matches: 0, left: 0 });
   });
 });
 
 describe('an export', () => {
-  it('fails if its start has been deleted, or if a deletion overtakes it', async () => {
-    const topic = topicOf([{ partition: 0, count: 300 }]);
-    const find = (position: Position) => findExportPositions(topic.source, [0], position);
-    const positions = await find({ kind: 'start' });
-    topic.deleteBefore(0, 100);
-    const gone = { errorName: 'OFFSET_OUT_OF_RANGE' };
-    await expect(find({ kind: 'offset', offset: 99 })).rejects.toMatchObject(gone);
-    await expect(find({ kind: 'time', timestampMs: 1 })).rejects.toMatchObject(gone);
-    const limits = { linesMax: 1e6, bytesMax: 1e9, matches: undefined, write: () => undefined };
-    await expect(exportLines({ source: topic.source, positions, ...limits })).rejects.toMatchObject(
-      gone,
-    );
+  const optionsFor = ({ source, partitions }: MemoryTopic, filter = '') => ({
+    source,
+    search: { partitions, filter: parseFilter(filter, 0) },
+    linesMax: 1e6,
+    charactersMax: 1e9,
+    signal: new AbortController().signal,
+  });
+
+  it('fails if a deletion overtakes it', async () => {
+    const topic = topicOf(Array.from({ length: 3 }, () => ({ partition: 0, count: 100 })));
+    topic.fetchBytesMax = 1;
+    const onProgress = (): void => topic.deleteBefore(0, 200);
+    await expect(exportLines({ ...optionsFor(topic), onProgress })).rejects.toMatchObject({
+      errorName: 'OFFSET_OUT_OF_RANGE',
+    });
   });
 
   it('contains the matching records that existed when the export began, in the input format of the produce command', async () => {
-    const topic = topicOf([
-      { partition: 0, count: 300 },
-      { partition: 1, count: 300 },
-    ]);
-    const positions = await findPositions(topic.source, topic.partitions, { kind: 'start' });
-    let text = '';
-    const options = {
-      source: topic.source,
-      positions,
-      linesMax: 1e6,
-      bytesMax: 1e9,
-      matches: matcherOf(parseFilter('offset >= 100', 0)),
-      write: (part: string): void => {
-        if (text === '') topic.append(0, [{ value: 'too late', timestampMs: 9000 }]);
-        text += part;
-      },
-    };
-    const end = await exportLines(options);
-    expect(end).toMatchObject({ why: 'complete', lines: 400, bytes: text.length, unreadable: 0 });
-    const lines = text.trimEnd().split('\n');
-    expect(lines).toHaveLength(400);
+    const topic = topicOf([0, 0, 0, 1, 1, 1].map((partition) => ({ partition, count: 100 })));
+    topic.fetchBytesMax = 1;
+    const options = optionsFor(topic, 'offset >= 100');
+    const onProgress = (): void => topic.append(0, [{ value: 'too late', timestampMs: 9000 }]);
+    const { why, lines } = await exportLines({ ...options, onProgress });
+    expect([why, lines.length]).toEqual(['complete', 400]);
     expect(lines[0]).toBe(
-      '{"topic":"demo","partition":0,"offset":100,"timestampMs":2010,"key":null,"value":"at 2010","headers":[]}',
+      '{"topic":"demo","partition":0,"offset":100,"timestampMs":2010,"key":null,"value":"at 2010","headers":[]}\n',
     );
     expect(parseJsonRecord(new TextEncoder().encode(lines[7]), 0).partition).toBe(0);
     expect(await exportLines({ ...options, linesMax: 10 })).toMatchObject({
-      why: 'lines',
-      lines: 10,
+      why: 'limit',
+      lines: { length: 10 },
     });
-    expect(await exportLines({ ...options, bytesMax: 10 })).toMatchObject({ why: 'bytes' });
+    expect(await exportLines({ ...options, charactersMax: 10 })).toMatchObject({ why: 'limit' });
+  });
+
+  it('does not read the records before the time at which its search begins', async () => {
+    const topic = topicOf(Array.from({ length: 50 }, () => ({ partition: 0, count: 10 })));
+    topic.append(0, [{ value: 'new', timestampMs: 2e12 }]);
+    const { lines, tally } = await exportLines(optionsFor(topic, 'time > 2030-01-01'));
+    expect([lines.length, tally.scanned]).toEqual([1, 1]);
   });
 });

@@ -50,8 +50,9 @@ it.each(['UNSUPPORTED_VERSION', 'REQUEST_TIMED_OUT', 'INVALID_REQUEST', 'INVALID
   'the console shows the raw bytes if a schema lookup fails, and does not retry the lookup immediately (error: %s)',
   async (name) => {
     const { asked, notices, values } = registryWith(name);
-    expect(await values.show('t', [TEA])).toEqual([TEA]);
-    expect(await values.show('t', [TEA])).toEqual([TEA]);
+    const raw = name === 'UNSUPPORTED_VERSION' ? TEA : { ...TEA, undecoded: ['value'] };
+    expect(await values.show('t', [TEA])).toEqual([raw]);
+    expect(await values.show('t', [TEA])).toEqual([raw]);
     expect(asked).toEqual([7]);
     const notice = 'The value at offset 4 of partition 0 (schema 7) is not decoded. The reason.';
     expect([...notices]).toEqual(name === 'UNSUPPORTED_VERSION' ? [] : [notice]);
