@@ -57,7 +57,7 @@ export function obstacleKindOf(
   if (text.startsWith('Dead letters of '))
     return { obstacleKind: 'dead-letters', obstacleNext: /npx flotilla .*/s.exec(text)?.[0] };
   const isLimit = text.includes('share.partition.max.record.locks');
-  return { obstacleKind: isLimit ? 'record-locks' : 'coordinator' };
+  return { obstacleKind: isLimit ? 'record-locks' : 'coordinator', obstacleNext: undefined };
 }
 
 /** Also for the events that earlier versions have stored. */
