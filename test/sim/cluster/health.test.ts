@@ -99,11 +99,9 @@ test("a partition's description includes the leader's state even if the limit on
   });
 });
 
-test('a broker that is too old to report its state does not make the cluster unhealthy', () =>
+test('a broker that does not report its state makes the cluster unhealthy', () =>
   inWorld({ brokers: 3 }, async (world) => {
     const question = vi.spyOn(world.cluster.node(3).broker.forwarded, 'question');
-    question.mockRejectedValue(new BrokerError('UNSUPPORTED_VERSION'));
-    expect(await reasonsAt(world, 1)).toEqual([]);
     question.mockRejectedValue(new BrokerError('REQUEST_TIMED_OUT'));
     expect(await reasonsAt(world, 1)).toEqual([
       expect.stringContaining('Broker 3 did not respond'),

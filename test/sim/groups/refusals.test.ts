@@ -11,6 +11,7 @@ import { explanationOf } from '../../../src/broker/diagnostics/groups/collect-di
 import { wantedTarget } from '../../../src/cli/acl/parse-acl.ts';
 import { checkRetry } from '../../../src/cli/dead-letters/change.ts';
 import { describeGroup } from '../../../src/cli/group/group-offsets.ts';
+import { renderError } from '../../../src/cli/output/render-error.ts';
 import { commitSeek, seekShares } from '../../../src/cli/group/reset-offsets.ts';
 import { anonymous } from '../../../src/model/principal.ts';
 import { inWorld, pause, type World } from '../../support/sim-broker.ts';
@@ -122,7 +123,10 @@ test.each<[string, string[], RegExp, (scene: Scene) => Promise<unknown>]>([
     'group seek',
     ['read group g'],
     /acl add \S+ read topic t/,
-    ({ broker }) => commitSeek(broker, 'g', [STEP]),
+    ({ broker }) =>
+      commitSeek(broker, 'g', [STEP]).catch((error: unknown) => {
+        throw new Error(renderError(error, {}).text);
+      }),
   ],
 ])('%s with the permissions %j', (_, rights, message, act) =>
   inWorld({ brokers: 1, settings: { 'default.replication.factor': 1 } }, async (world) => {
