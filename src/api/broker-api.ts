@@ -15,6 +15,7 @@ import type {
   ConfigEntry,
   CreatedTopic,
   CreateTopicRequest,
+  ExpectedTopic,
 } from '../model/topic-admin-types.ts';
 import type { GroupRequestKind, GroupRequestOf, GroupResponseOf } from './group/requests.ts';
 import type { ProducerIdentity, TransactionClaim } from '../model/transaction-types.ts';
@@ -35,6 +36,7 @@ export type {
   ConfigEntry,
   CreatedTopic,
   CreateTopicRequest,
+  ExpectedTopic,
 } from '../model/topic-admin-types.ts';
 
 export interface DescribeOptions {
@@ -62,7 +64,7 @@ export interface BrokerApi {
   fetch(request: FetchRequest): Promise<FetchResult>;
   listOffsets(request: ListOffsetsRequest): Promise<ListedOffset>;
   createTopic(request: CreateTopicRequest): Promise<CreatedTopic>;
-  deleteTopic(name: string): Promise<void>;
+  deleteTopic(name: string, topicId?: string): Promise<void>;
   /** `partitionCount` is the new total number of partitions. */
   addPartitions(
     name: string,
@@ -71,7 +73,11 @@ export interface BrokerApi {
   ): Promise<void>;
   describeTopicConfig(name: string, options?: DescribeOptions): Promise<ConfigEntry[]>;
   /** `null` resets a key to its default. */
-  alterTopicConfig(name: string, changes: Readonly<Record<string, string | null>>): Promise<void>;
+  alterTopicConfig(
+    name: string,
+    changes: Readonly<Record<string, string | null>>,
+    expected?: ExpectedTopic,
+  ): Promise<void>;
   /**
    * Returns the state of every replica of a partition, as reported by the broker that hosts the
    * replica. This also works for the metadata partition (METADATA_TOPIC).

@@ -26,7 +26,9 @@ import type { BrokerHistory } from './diagnostics/history/broker-history.ts';
 import { copyRateChange } from '../cluster/reassignments/replication-throttle-rate.ts';
 import { definitionOf } from './admin-operations/define-admin-operation.ts';
 import { deleteRecords } from '../cluster/replicas/delete-records.ts';
-import { rejectWriteToInternalTopic } from '../cluster/topic-errors.ts';
+import type { Topic } from '../metadata/entities.ts';
+import { existingTopic, rejectRecreated } from '../metadata/topic-lookup.ts';
+import { configsChanged, rejectWriteToInternalTopic } from '../cluster/topic-errors.ts';
 import { entriesHere } from '../cluster/replicas/remote-entries.ts';
 import { RemoteBroker, type ForwardedOperations } from '../cluster/remote-broker.ts';
 import { RestoreActivity } from './restore-activity.ts';
@@ -291,18 +293,21 @@ export class Broker implements LocalBroker {
     return this.applied(this.modules.admin.createTopic(request));
   }
 
-  async deleteTopic(name: string): Promise<void> {
+  async deleteTopic(name: string, topicId?: string): Promise<void> {
+    await this.findExpected(name, topicId);
     await rejectProtected(this.context, name, 'delete');
     const archived = await findArchivedTopic(this.context, name);
-    if (archived === undefined) return this.applied(this.modules.admin.deleteTopic(name));
+    if (archived === undefined) return this.applied(this.modules.admin.deleteTopic(name, topicId));
+    rejectRecreated(archived, topicId);
     await this.applied(new TopicDeletion(this.context, archived).run());
   }
 
-  addPartitions(
+  async addPartitions(
     name: string,
     partitionCount: number,
     options?: api.AddPartitionsOptions,
   ): Promise<void> {
+    await this.findExpected(name, options?.topicId);
     return this.applied(this.modules.admin.addPartitions(name, partitionCount, options));
   }
 
@@ -313,9 +318,34 @@ export class Broker implements LocalBroker {
   async alterTopicConfig(
     name: string,
     changes: Readonly<Record<string, string | null>>,
+    { topicId, configs = {} }: api.ExpectedTopic = {},
   ): Promise<void> {
-    if (this.modules.settings.mayDropRecords(name, changes)) await this.prepareDrop(name, changes);
-    return this.applied(this.modules.admin.alterTopicConfig(name, changes));
+    const { admin, settings } = this.modules;
+    const topic = await this.findExpected(name, topicId);
+    const isCompared = topic !== undefined && Object.keys(configs).length > 0;
+    if (isCompared) {
+      const entries = await this.describeTopicConfig(name);
+      const isChanged = ({ name: config, value }: api.ConfigEntry): boolean =>
+        Object.hasOwn(configs, config) && configs[config] !== value;
+      if (entries.some(isChanged)) throw configsChanged(name);
+    }
+    if (settings.mayDropRecords(name, changes)) await this.prepareDrop(name, changes);
+    if (!isCompared) return this.applied(admin.alterTopicConfig(name, changes, topicId));
+    if (!(await this.applied(admin.alterTopicConfigFrom(name, changes, topic.configs, topicId))))
+      throw configsChanged(name);
+  }
+
+  /**
+   * Refuses a change to a recreated topic before anything is uploaded or closed. The controller checks
+   * again, unless it is of an older version. Returns undefined without a `topicId`.
+   */
+  private async findExpected(
+    name: string,
+    topicId: string | undefined,
+  ): Promise<Topic | undefined> {
+    if (topicId === undefined) return undefined;
+    await this.context.caughtUp();
+    return existingTopic(this.context.image(), name, topicId);
   }
 
   private async prepareDrop(

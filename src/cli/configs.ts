@@ -6,7 +6,7 @@ import { collectName, collectSetting } from './option-value-parsers.ts';
 import { CliError } from './cli-error.ts';
 import type { ReadingOptions } from './output-options.ts';
 import type { Column } from './output/table.ts';
-import { withoutUnit } from '../model/config-units.ts';
+import { withoutUnits } from '../model/config-units.ts';
 
 export interface ConfigOptions extends ReadingOptions {
   readonly set?: Readonly<Record<string, string>>;
@@ -35,23 +35,12 @@ export function changesOf({ set = {}, unset = [] }: ConfigOptions): Record<strin
   if (both !== undefined) {
     throw new CliError(`"${both}" is both set and unset.`, 'remove one of them.');
   }
-  return { ...withoutUnits(set), ...Object.fromEntries(unset.map((name) => [name, null])) };
+  return { ...plainConfigs(set), ...Object.fromEntries(unset.map((name) => [name, null])) };
 }
 
 /** Converts `7d` and `10GiB` to the plain numbers that brokers take. */
-export function withoutUnits(configs: Readonly<Record<string, string>>): Record<string, string> {
-  return Object.fromEntries(
-    Object.entries(configs).map(([name, text]) => [
-      name,
-      withoutUnit(name, text) ?? rejectUnit(name, text),
-    ]),
-  );
-}
-
-function rejectUnit(name: string, text: string): never {
-  const isDuration = name.endsWith('.ms');
-  throw new CliError(
-    `${name} is "${text}", which is not a valid ${isDuration ? 'duration' : 'size'}.`,
-    `use a number with ${isDuration ? 'ms, s, m, h or d' : 'KiB, MiB, GiB or TiB'}.`,
-  );
+export function plainConfigs(configs: Readonly<Record<string, string>>): Record<string, string> {
+  return withoutUnits(configs, (problem, next) => {
+    throw new CliError(problem, next);
+  });
 }

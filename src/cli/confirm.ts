@@ -27,6 +27,13 @@ export interface Terminal {
   readonly output: Writable & { readonly isTTY?: boolean };
 }
 
+export function isInteractive(
+  { yes = false }: ConfirmOptions,
+  input: Terminal['input'] = process.stdin,
+): boolean {
+  return !yes && input.isTTY === true;
+}
+
 /** A function is called only if someone can be asked. It returns undefined if nothing would be lost. */
 type Question = string | (() => Promise<string | undefined>);
 
@@ -39,9 +46,9 @@ export async function confirm(
   options: ConfirmOptions,
   terminal?: Terminal,
 ): Promise<void> {
-  const { yes = false, refused = 'Nothing was deleted.' } = options;
+  const { refused = 'Nothing was deleted.' } = options;
   const input = terminal?.input ?? process.stdin;
-  if (yes || input.isTTY !== true) return;
+  if (!isInteractive(options, input)) return;
   const text = typeof question === 'string' ? question : await question();
   if (text === undefined) return;
   const output = terminal?.output ?? terminalOutput();

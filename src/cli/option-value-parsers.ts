@@ -4,7 +4,7 @@
  */
 import { InvalidArgumentError } from 'commander';
 import { isUuidText } from '../base/kafka-uuid-base64url.ts';
-import { durationMsOf } from '../model/duration.ts';
+import { spelledMsOf } from '../model/duration.ts';
 import { NODE_ID_MAX } from '../model/ids.ts';
 import { parseTime } from '../model/time.ts';
 import type { TopicPartition } from '../model/topic-partition.ts';
@@ -40,7 +40,7 @@ export function parseTimeOption(text: string): number {
 
 /** Returns milliseconds. Only 0 needs no unit. */
 export function parseDuration(text: string): number {
-  const ms = text === '0' ? 0 : durationMsOf(text);
+  const ms = text === '0' ? 0 : spelledMsOf(text);
   if (ms !== undefined) return Math.round(ms);
   throw new InvalidArgumentError('It must be a duration such as 30s, 10m or 2h, or 0.');
 }

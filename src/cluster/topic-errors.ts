@@ -121,3 +121,10 @@ function showName(name: string): string {
   if (shown.length <= SHOWN_CHARACTERS_MAX) return shown;
   return `${shown.slice(0, SHOWN_CHARACTERS_MAX - 3)}...`;
 }
+
+export function configsChanged(topic: string): BrokerError {
+  return new BrokerError(
+    'INVALID_REQUEST',
+    `The configs of ${topic} were changed in the meantime, so this change was not applied.`,
+  );
+}

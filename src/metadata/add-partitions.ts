@@ -21,10 +21,16 @@ import { growthRecords } from './pending-replicas.ts';
  */
 export function addPartitions(
   image: MetadataImage,
-  { name, partitionCount, placed, validateOnly }: MetadataRequestOf<'add-partitions'>,
+  {
+    name,
+    topicId: expectedId,
+    partitionCount,
+    placed,
+    validateOnly,
+  }: MetadataRequestOf<'add-partitions'>,
   context: MetadataContext,
 ): MetadataDecision {
-  const topic = existingTopic(image, name);
+  const topic = existingTopic(image, name, expectedId);
   rejectChangeOfStreams(topic, 'number of partitions');
   const before = topic.partitions.length;
   if (partitionCount <= before) {

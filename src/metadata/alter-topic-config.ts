@@ -17,7 +17,7 @@ export function alterTopicConfig(
   request: MetadataRequestOf<'alter-topic-config'>,
   { config }: MetadataContext,
 ): MetadataDecision {
-  const topic = existingTopic(image, request.name);
+  const topic = existingTopic(image, request.name, request.topicId);
   const { before } = request;
   if (before !== undefined && !areSame(before, topic.configs)) {
     return { response: OUTDATED, records: [] };

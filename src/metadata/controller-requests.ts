@@ -53,7 +53,12 @@ export type MetadataRequest =
       /** True for an internal topic. Never set for a client's request. */
       readonly isInternal?: boolean;
     })
-  | { readonly kind: 'delete-topic'; readonly name: string; readonly archived?: ArchivedDeletion }
+  | {
+      readonly kind: 'delete-topic';
+      readonly name: string;
+      readonly topicId?: string | undefined;
+      readonly archived?: ArchivedDeletion;
+    }
   | (AddPartitionsOptions & {
       readonly kind: 'add-partitions';
       readonly name: string;
@@ -63,6 +68,7 @@ export type MetadataRequest =
   | {
       readonly kind: 'alter-topic-config';
       readonly name: string;
+      readonly topicId?: string | undefined;
       /** The new value of each config to change. A null value restores the default. */
       readonly changes: Readonly<Record<string, string | null>>;
       /**
@@ -132,10 +138,12 @@ function requestToWire(request: MetadataRequest): Parameters<typeof v1.MetadataR
     case 'delete-topic':
       return {
         deleteTopic: request.name,
+        topicId: request.topicId ?? null,
         ...(request.archived && { archivedDeletion: deletionToWire(request.archived) }),
       };
     case 'add-partitions':
       return {
+        topicId: request.topicId ?? null,
         addPartitions: {
           name: request.name,
           partitionCount: request.partitionCount,
@@ -147,7 +155,10 @@ function requestToWire(request: MetadataRequest): Parameters<typeof v1.MetadataR
       const changes = changesToWire(new Map(Object.entries(request.changes)));
       const { name, before } = request;
       const configsBefore = before && { before: { configs: configsToWire(before) } };
-      return { alterTopicConfig: { name, ...changes, ...configsBefore } };
+      return {
+        alterTopicConfig: { name, ...changes, ...configsBefore },
+        topicId: request.topicId ?? null,
+      };
     }
     case 'allocate-producer-ids':
       return { allocateProducerIds: { brokerId: request.brokerId, count: request.count ?? null } };
@@ -186,11 +197,13 @@ export function decodeMetadataRequest(bytes: Uint8Array): MetadataRequest {
       ...placedFromWire(placed),
     };
   }
+  const expected = wire.topicId ? { topicId: wire.topicId } : {};
   if (wire.deleteTopic != null) {
     const { deleteTopic: name, archivedDeletion } = wire;
     return {
       kind: 'delete-topic',
       name,
+      ...expected,
       ...(archivedDeletion && { archived: deletionFromWire(name, archivedDeletion) }),
     };
   }
@@ -199,6 +212,7 @@ export function decodeMetadataRequest(bytes: Uint8Array): MetadataRequest {
     return {
       kind: 'add-partitions',
       name: name ?? '',
+      ...expected,
       partitionCount: partitionCount ?? 0,
       ...placedFromWire(placed),
       ...(validateOnly ? { validateOnly } : {}),
@@ -208,7 +222,7 @@ export function decodeMetadataRequest(bytes: Uint8Array): MetadataRequest {
     const changes = Object.fromEntries(changesFromWire(wire.alterTopicConfig));
     const { name, before } = wire.alterTopicConfig;
     const configsBefore = before == null ? {} : { before: configsFromWire(before.configs) };
-    return { kind: 'alter-topic-config', name: name ?? '', changes, ...configsBefore };
+    return { kind: 'alter-topic-config', name: name ?? '', changes, ...configsBefore, ...expected };
   }
   if (wire.allocateProducerIds != null) {
     const brokerId = nodeIdFromWire(wire.allocateProducerIds.brokerId);

@@ -9,10 +9,10 @@ import { BrokerError } from '../model/errors.ts';
 
 export function deleteTopic(
   image: MetadataImage,
-  { name, archived }: MetadataRequestOf<'delete-topic'>,
+  { name, topicId, archived }: MetadataRequestOf<'delete-topic'>,
   { config }: MetadataContext,
 ): MetadataDecision {
-  const topic = existingTopic(image, name);
+  const topic = existingTopic(image, name, topicId);
   if (archived !== undefined) requireUnchanged(image, topic, archived);
   const refusal = deletionRefusal(image, topic, config);
   if (refusal !== undefined) throw refusal;

@@ -8,7 +8,7 @@ import { SCHEDULING_LEVEL } from './metadata-feature-level.ts';
 const SHOWN_CHARACTERS_MAX = 60;
 
 /** Returns the topic that a client wants to change. Internal topics are rejected. */
-export function existingTopic(image: MetadataImage, name: string): Topic {
+export function existingTopic(image: MetadataImage, name: string, topicId?: string): Topic {
   const shown =
     name.length <= SHOWN_CHARACTERS_MAX ? name : `${name.slice(0, SHOWN_CHARACTERS_MAX)}...`;
   // Clients cannot change internal topics, with two exceptions:
@@ -28,7 +28,17 @@ export function existingTopic(image: MetadataImage, name: string): Topic {
       new BrokerError('UNKNOWN_TOPIC_OR_PARTITION', `There is no topic "${shown}".`)
     );
   }
+  rejectRecreated(topic, topicId);
   return topic;
+}
+
+/** The error is not UNKNOWN_TOPIC_ID, which clients would retry. */
+export function rejectRecreated({ name, topicId }: Topic, expectedId: string | undefined): void {
+  if (expectedId === undefined || expectedId === topicId) return;
+  throw new BrokerError(
+    'INVALID_REQUEST',
+    `The topic ${name} was recreated in the meantime, so nothing was changed.`,
+  );
 }
 
 /**

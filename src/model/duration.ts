@@ -24,6 +24,18 @@ export function durationMsOf(duration: unknown): number | undefined {
   return typeof ms === 'number' && ms >= 0 && ms <= DURATION_MS_MAX ? ms : undefined;
 }
 
+const SPELLED =
+  /^(\d+(?:\.\d+)?) *(ms|s(?:ec(?:ond)?s?)?|m(?:in(?:ute)?s?)?|h(?:(?:ou)?rs?)?|d(?:ays?)?|w(?:eeks?)?)$/i;
+
+/** Parses a duration as a person types it: `3d`, `14 days`, `2 Hours`. */
+export function spelledMsOf(text: string): number | undefined {
+  const [, count, word] = SPELLED.exec(text) ?? [];
+  // `1M` could mean a month.
+  if (word === undefined || word === 'M') return undefined;
+  const unit = /^ms$/i.test(word) ? 'ms' : word[0]!.toLowerCase();
+  return durationMsOf(unit === 'w' ? `${Number(count) * 7}d` : `${count}${unit}`);
+}
+
 /** Like `durationMsOf`, but a negative number, such as the time left to a past deadline, is 0. */
 export function delayMsOf(delay: unknown): number | undefined {
   const given = totalOf(delay);

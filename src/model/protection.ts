@@ -9,6 +9,10 @@ export function liftCommand(topic: string): string {
   return `npx flotilla topic config ${shellOperand(topic, `--set ${DELETE_ENABLE}=true`)}`;
 }
 
+export function protectCommand(topic: string): string {
+  return `npx flotilla topic config ${shellOperand(topic, `--set ${DELETE_ENABLE}=false`)}`;
+}
+
 /** Reads a topic's described configs. Only a topic's own protection also refuses trims. */
 export function protectionIn(
   configs: readonly Pick<ConfigEntry, 'name' | 'value' | 'source'>[] | null | undefined,

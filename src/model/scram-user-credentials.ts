@@ -2,7 +2,9 @@
  * The users of a cluster. The stored credentials are sufficient to verify a password, but not to
  * log in.
  */
+import { WILDCARD } from './acl.ts';
 import type { BrokerError } from './errors.ts';
+import { ANONYMOUS } from './principal.ts';
 
 export const SCRAM_MECHANISMS = ['SCRAM-SHA-256', 'SCRAM-SHA-512'] as const;
 
@@ -51,6 +53,8 @@ export interface UsersChange {
   readonly set: readonly UserCredential[];
   /** The credentials to remove. Removing one that does not exist is an error. */
   readonly removed: readonly UserId[];
+  /** Whether the users in `set` existed when the change was confirmed. It is refused otherwise. */
+  readonly exist?: boolean;
 }
 
 /** The error for one user in a request that changes several users. */
@@ -91,6 +95,13 @@ export function isScramMechanism(name: string): name is ScramMechanism {
 }
 
 const NAME_LENGTH_MAX = 255;
+
+/** Says why a user cannot be added. Older versions accepted `*`, and such a user can still log in. */
+export function userNameFault(name: string): string | undefined {
+  if (name === WILDCARD) return 'A user cannot be named *, which stands for all users in ACLs.';
+  if (isUserName(name) && name !== ANONYMOUS) return undefined;
+  return 'A user needs a name of 1 to 255 printable characters, and it cannot be ANONYMOUS.';
+}
 
 /** No control characters: names are shown in logs and terminals. */
 export function isUserName(name: string): boolean {

@@ -9,7 +9,11 @@
  */
 const ASKS_CLUSTER = /^npx flotilla (?!dev |broker start)/;
 
-/** Appends the broker URLs to a command, so that it reaches the cluster that suggested it. */
+/** The words up to a `--` or a redirection, after which an option would not be one. */
+const OPTIONS = /^(?:'[^']*'|\\.|(?! (?:--|[>|]) ).)*/s;
+
+/** Adds the broker URLs to a command, so that it reaches the cluster that suggested it. */
 export function withBroker(command: string, urls: readonly string[]): string {
-  return ASKS_CLUSTER.test(command) ? `${command} --broker ${urls.join(',')}` : command;
+  if (!ASKS_CLUSTER.test(command) || command.includes(' --broker ')) return command;
+  return command.replace(OPTIONS, (words) => `${words} --broker ${urls.join(',')}`);
 }

@@ -1,5 +1,5 @@
 /** Times as the client, the CLI, the console and HTTP accept them. */
-import { durationMsOf } from './duration.ts';
+import { spelledMsOf } from './duration.ts';
 
 /**
  * A number in this range is in seconds since 1970, which is what `date +%s` prints. As
@@ -10,8 +10,6 @@ export const EPOCH_SECONDS_END = 1e11;
 /** A larger number is in microseconds or nanoseconds, or beyond the year 5000. */
 const EPOCH_MS_END = 1e14;
 
-const AGO =
-  /^(\d+(?:\.\d+)?) *(ms|s(?:ec(?:ond)?s?)?|m(?:in(?:ute)?s?)?|h(?:(?:ou)?rs?)?|d(?:ays?)?|w(?:eeks?)?)(?: +ago)?$/i;
 const TIME_OF_DAY = /^(?:(today|yesterday) +)?([01]?\d|2[0-3]):([0-5]\d)(?::([0-5]\d))?$/i;
 
 /**
@@ -49,11 +47,7 @@ export function isEpochSeconds(number: number): boolean {
 }
 
 function parseAgo(text: string, nowMs: number): number | undefined {
-  const [, count, word] = AGO.exec(text) ?? [];
-  // `1M` could mean a month.
-  if (word === undefined || word === 'M') return undefined;
-  const unit = /^ms$/i.test(word) ? 'ms' : word[0]!.toLowerCase();
-  const ms = durationMsOf(unit === 'w' ? `${Number(count) * 7}d` : `${count}${unit}`);
+  const ms = spelledMsOf(text.replace(/ +ago$/i, ''));
   return ms === undefined ? undefined : nowMs - ms;
 }
 

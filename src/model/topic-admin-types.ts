@@ -20,7 +20,14 @@ export interface CreateTopicRequest {
   readonly isAutomatic?: boolean;
 }
 
-export interface AddPartitionsOptions {
+/** The topic as a user saw it before confirming a change. The change is refused if it differs. */
+export interface ExpectedTopic {
+  readonly topicId?: string | undefined;
+  /** The values that some of its configs had. Requires `topicId`. */
+  readonly configs?: Readonly<Record<string, string>>;
+}
+
+export interface AddPartitionsOptions extends Pick<ExpectedTopic, 'topicId'> {
   /**
    * A manual replica assignment, with one entry for each new partition. Existing partitions are not
    * listed.

@@ -216,7 +216,17 @@ function commitToWire(
     predatesEpochs: request.predatesEpochs ?? null,
     mayWait: request.mayWait || null,
     offsets: request.offsets.map(
-      ({ topic, partition, offset, leaderEpoch, metadata, onlyForward, topicId, keyLimit }) => ({
+      ({
+        topic,
+        partition,
+        offset,
+        leaderEpoch,
+        metadata,
+        onlyForward,
+        topicId,
+        keyLimit,
+        replaces,
+      }) => ({
         topic,
         partition,
         offset,
@@ -225,6 +235,7 @@ function commitToWire(
         onlyForward: onlyForward ?? null,
         topicId: topicId ?? null,
         keyLimit: keyLimit ?? null,
+        replaces: replaces ?? null,
       }),
     ),
   };
@@ -244,6 +255,7 @@ function commitFromWire(
       ...(committed.onlyForward ? { onlyForward: true as const } : {}),
       ...topicIdOf(committed),
       ...keyLimitOf(committed),
+      ...(typeof committed.replaces === 'number' && { replaces: committed.replaces }),
     })),
     ...(wire.predatesEpochs ? { predatesEpochs: true } : {}),
     ...(wire.mayWait ? { mayWait: true } : {}),

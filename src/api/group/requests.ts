@@ -172,6 +172,7 @@ export interface OffsetToCommit extends TopicPartition {
   readonly onlyForward?: true;
   readonly keyLimit?: string | undefined;
   readonly topicId?: Uuid;
+  readonly replaces?: number;
 }
 
 export interface CommitOffsetsResponse {

@@ -111,8 +111,13 @@ function requestFromWire(wire: WireRequest): TransactionRequest {
     return { kind: 'end', ...producerOf(end), outcome, raisesEpoch, ...numberOf(end) };
   }
   if (terminate) {
-    const { topicId } = terminate;
-    return { kind: 'terminate', ...nameOf(terminate), ...(topicId ? { topicId } : {}) };
+    const { topicId, startedMs } = terminate;
+    return {
+      kind: 'terminate',
+      ...nameOf(terminate),
+      ...(topicId ? { topicId } : {}),
+      ...(typeof startedMs === 'number' ? { startedMs } : {}),
+    };
   }
   if (describe) return { kind: 'describe', ...nameOf(describe) };
   if (list) {

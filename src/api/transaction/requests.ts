@@ -71,6 +71,7 @@ export interface TerminateRequest {
   readonly kind: 'terminate';
   readonly transactionalId: string;
   readonly topicId?: string;
+  readonly startedMs?: number;
 }
 
 export interface DescribeRequest {

@@ -32,6 +32,8 @@ export interface TransactionView {
   readonly producerEpoch: number | undefined;
   /** How long the transaction has been open. Undefined if it is not open. */
   readonly openMs: number | undefined;
+  /** Tells the transaction from its producer's next one. Absent if the coordinator has not said. */
+  readonly startedMs?: number;
   readonly timeoutMs: number | undefined;
   /**
    * The transaction's partitions. While it is committing or aborting, this lists only those whose

@@ -115,10 +115,10 @@ export function guardedApi(
       }
       return created;
     },
-    deleteTopic: (name) =>
+    deleteTopic: (name, topicId) =>
       change('delete', { kind: 'topic', name }, () =>
         // Delete implies Describe, unless that is denied. Kafka then refuses the deletion too.
-        allow('describe', { kind: 'topic', name }, () => broker.deleteTopic(name)),
+        allow('describe', { kind: 'topic', name }, () => broker.deleteTopic(name, topicId)),
       ),
     addPartitions: (name, count, options) => {
       const add = (): Promise<void> => broker.addPartitions(name, count, options);
@@ -130,11 +130,16 @@ export function guardedApi(
       allow('describe-configs', { kind: 'topic', name }, () =>
         broker.describeTopicConfig(name, options),
       ),
-    alterTopicConfig: (name, changes) =>
+    alterTopicConfig: (name, changes, expected) =>
       change(
         'alter-configs',
         { kind: 'topic', name },
-        () => broker.alterTopicConfig(name, changes),
+        () => {
+          // A refusal would otherwise reveal the values.
+          if (Object.keys(expected?.configs ?? {}).length > 0)
+            access.check('describe-configs', { kind: 'topic', name });
+          return broker.alterTopicConfig(name, changes, expected);
+        },
         configsOf(changes),
       ),
     describePartition: (tp) => allow('describe', topicOf(tp), () => broker.describePartition(tp)),

@@ -39,7 +39,7 @@ export function aclOf(wire: WireAcl): Acl {
 export function filterOf(wire: WireAcl): AclFilter {
   const filter: Record<string, string> = {};
   for (const [field, value] of Object.entries(wire) as [keyof WireAcl, string][]) {
-    if (value === '') continue;
+    if (value === '' || field === 'isRestored') continue;
     const words = field in WORDS ? WORDS[field as keyof typeof WORDS] : undefined;
     const isKnown =
       words === undefined ||

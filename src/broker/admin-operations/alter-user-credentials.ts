@@ -32,15 +32,17 @@ export const changeUsers = operation({
   needs: 'alter',
   request: requestIn(
     'changeUsers',
-    ({ set, removed, each }): ChangeUsersRequest => ({
+    ({ set, removed, each, exist }): ChangeUsersRequest => ({
       set: (set ?? []).map(({ id, credential }) => ({
         ...idFromWire(id),
         credential: credentialFromWire(credential),
       })),
       removed: (removed ?? []).map(idFromWire),
       ...(each ? { each } : {}),
+      ...(typeof exist === 'boolean' && { exist }),
     }),
-    ({ set, removed, each }) => ({
+    ({ set, removed, each, exist = null }) => ({
+      exist,
       set: set.map(({ credential, ...id }) => ({ id: idToWire(id), credential })),
       removed: removed.map(idToWire),
       ...(each ? { each } : {}),

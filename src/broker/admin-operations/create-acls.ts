@@ -1,6 +1,5 @@
-import type { Acl } from '../../model/acl.ts';
 import { aclEntry } from '../access-control/acl/acl-entries.ts';
-import { checkAcl } from '../access-control/acl/validate-acl.ts';
+import { checkAcl, type NewAcl } from '../access-control/acl/validate-acl.ts';
 import { aclOf, changeAcls, permissionsChanged } from './acls.ts';
 import { operation } from './define-admin-operation.ts';
 import { DONE, requestIn } from './codecs.ts';
@@ -11,7 +10,8 @@ export const createAcls = operation({
   needs: 'alter',
   request: requestIn(
     'createAcls',
-    ({ acls }): readonly Acl[] => (acls ?? []).map(aclOf),
+    ({ acls }): readonly NewAcl[] =>
+      (acls ?? []).map((one) => ({ ...aclOf(one), ...(one.isRestored && { isRestored: true }) })),
     (acls) => ({ acls: [...acls] }),
   ),
   answer: DONE,

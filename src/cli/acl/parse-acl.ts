@@ -2,13 +2,8 @@
 import { isIP } from 'node:net';
 import { InvalidArgumentError } from 'commander';
 import { nearestName } from '../../base/nearest-name.ts';
-import {
-  CLUSTER_NAME,
-  OPERATIONS_ON,
-  USER_PREFIX,
-  type Acl,
-  type AclOperation,
-} from '../../model/acl.ts';
+import { CLUSTER_NAME, OPERATIONS_ON, type Acl, type AclOperation } from '../../model/acl.ts';
+import { PRINCIPAL_HINT, principalOf } from '../../model/acl-checks.ts';
 import { CliError } from '../cli-error.ts';
 
 type Resource = keyof typeof OPERATIONS_ON;
@@ -16,14 +11,9 @@ type Resource = keyof typeof OPERATIONS_ON;
 export type WantedTarget = Pick<Acl, 'operation' | 'resource' | 'name'>;
 
 export function parsePrincipal(text: string): string {
-  const name = text.startsWith(USER_PREFIX) ? text.slice(USER_PREFIX.length) : text;
-  if (name === '') throw new InvalidArgumentError('It must name a user, such as User:alice.');
-  if (name === text && text.includes(':')) {
-    throw new InvalidArgumentError(
-      `Only users have permissions; a user is written ${USER_PREFIX}NAME.`,
-    );
-  }
-  return `${USER_PREFIX}${name}`;
+  const principal = principalOf(text);
+  if (principal === undefined) throw new InvalidArgumentError(PRINCIPAL_HINT);
+  return principal;
 }
 
 /** Accepts only IP addresses: host names would require a DNS lookup for each client. */

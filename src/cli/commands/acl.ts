@@ -6,12 +6,7 @@ import { deleteAcls } from '../../broker/admin-operations/delete-acls.ts';
 import { explainAccess } from '../../broker/admin-operations/explain-authorization-decision.ts';
 import { listAcls } from '../../broker/admin-operations/list-acls.ts';
 import { showAcl, showRight, showTarget } from '../../broker/access-control/acl/format-acl.ts';
-import {
-  denialFault,
-  hasLiteralStar,
-  hasStarInUser,
-  topicFault,
-} from '../../broker/access-control/acl/validate-acl.ts';
+import { aclFault, faultText, hasLiteralStar, hasStarInUser } from '../../model/acl-checks.ts';
 import type { BrokerApi } from '../../api/broker-api.ts';
 import { shellWord } from '../../base/shell-quoting.ts';
 import { WILDCARD, type Acl, type AclFilter } from '../../model/acl.ts';
@@ -94,8 +89,7 @@ function registerAdd(command: Command): void {
   ).action(async (...given: [...AclArguments, RuleOptions]) => {
     const options = given[4];
     const acl = ruleOf(given.slice(0, 4) as AclArguments, options);
-    checkTopicName(acl);
-    checkDenyRule(acl);
+    checkRule(acl);
     await changeCluster(options, (broker) => broker.ask(createAcls, [acl]));
     await printResult(options, [acl], `Added: ${showAcl(acl)}\n`);
     if (hasLiteralStar(acl)) {
@@ -116,23 +110,14 @@ function registerAdd(command: Command): void {
   });
 }
 
-/** Kafka's API accepts such an allow rule, so `acl remove` must accept it too. */
-function checkTopicName(acl: Acl): void {
-  const fault = topicFault(acl);
-  if (fault === undefined) return;
-  throw new CliError(
-    `The rule was not added, because it can never match: the topic name ${shellWord(acl.name)} ${fault}.`,
-    hasLiteralStar(acl) ? wildcardAdvice(acl) : 'name one topic, or a prefix with --prefix.',
-  );
-}
-
 /** Older brokers accept such a rule. */
-function checkDenyRule(acl: Acl): void {
-  if (denialFault(acl) === undefined) return;
-  throw new CliError(
-    'The rule was not added, because it would deny nothing.',
-    hasLiteralStar(acl) ? wildcardAdvice(acl) : USER_ADVICE,
-  );
+function checkRule(acl: Acl): void {
+  const fault = aclFault(acl);
+  if (fault === undefined) return;
+  const otherAdvice = hasStarInUser(acl)
+    ? USER_ADVICE
+    : 'name one topic, or a prefix with --prefix.';
+  throw new CliError(faultText(fault), hasLiteralStar(acl) ? wildcardAdvice(acl) : otherAdvice);
 }
 
 const USER_ADVICE = "name one user, or all with 'User:*'.";

@@ -65,7 +65,7 @@ import {
 } from '../../api/views/unknown-lag.ts';
 import { unavailableNotice } from '../../api/views/unavailable-partitions.ts';
 import { itemError } from '../../api/group/item-error.ts';
-import type { SeekStep } from '../../model/seek-plan.ts';
+import type { SeekStep } from '../../api/group/seek-plan.ts';
 import { problemOf } from '../../model/problem.ts';
 
 const LIST_COLUMNS: readonly Column<GroupListing>[] = [

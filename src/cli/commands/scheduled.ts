@@ -107,15 +107,26 @@ async function cancel(
 }
 
 async function cancelAll(topic: string, options: ReadingOptions & ConfirmOptions): Promise<number> {
+  let counted: readonly string[] | undefined;
   const question = async (): Promise<string | undefined> => {
     const { total, records } = await readFromCluster(options, (broker) =>
-      broker.ask(listScheduled, { topic, limit: 1 }),
+      broker.ask(listScheduled, { topic, limit: COUNT_MAX }),
     );
-    if (records.length === 0) return undefined;
-    const what = total === undefined ? 'all scheduled records' : countOf(total, 'scheduled record');
-    return `Cancel ${what} of topic ${topic}?`;
+    // A longer list cannot be read without cancelling its first records.
+    if (records.length === COUNT_MAX) {
+      const what =
+        total === undefined ? 'all scheduled records' : countOf(total, 'scheduled record');
+      return `Cancel ${what} of topic ${topic}, and those that are scheduled until this command ends?`;
+    }
+    counted = records.map(({ id }) => id);
+    if (counted.length === 0) return undefined;
+    return `Cancel ${countOf(counted.length, 'scheduled record')} of topic ${topic}?`;
   };
   await confirm(question, { ...options, refused: 'Nothing was cancelled.' });
+  if (counted !== undefined) {
+    const request = { topic, requestId: newId(), ids: counted };
+    return (await changeCluster(options, (broker) => broker.ask(cancelScheduled, request))).length;
+  }
   let count = 0;
   await changeCluster(options, async (broker) => {
     for (;;) {

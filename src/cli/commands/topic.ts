@@ -1,5 +1,10 @@
 import type { Command } from 'commander';
-import type { BrokerApi, PartitionLeadership, TopicDescription } from '../../api/broker-api.ts';
+import type {
+  BrokerApi,
+  ExpectedTopic,
+  PartitionLeadership,
+  TopicDescription,
+} from '../../api/broker-api.ts';
 import { countOf, showBytes } from '../../base/format-units.ts';
 import { shellOperand } from '../../base/shell-quoting.ts';
 import { retentionText } from '../../model/retention-text.ts';
@@ -9,10 +14,10 @@ import {
   addChangeOptions,
   changesOf,
   CONFIG_COLUMNS,
-  withoutUnits,
+  plainConfigs,
   type ConfigOptions,
 } from '../configs.ts';
-import { addYesOption, confirm, type ConfirmOptions } from '../confirm.ts';
+import { addYesOption, confirm, isInteractive, type ConfirmOptions } from '../confirm.ts';
 import {
   addReadingOptions,
   changeCluster,
@@ -99,7 +104,7 @@ function registerCreate(topic: Command): void {
       like === undefined
         ? undefined
         : await readFromCluster(options, (broker) => shapeOf(broker, like));
-    const configs = { ...model?.configs, ...withoutUnits(config) };
+    const configs = { ...model?.configs, ...plainConfigs(config) };
     const created = await changeCluster(options, (broker) =>
       broker
         .createTopic({
@@ -248,7 +253,7 @@ function registerDelete(topic: Command): void {
       );
       return `${groups}Permanently delete ${what} and ${records}?`;
     }, options);
-    await changeCluster(options, (broker) => broker.deleteTopic(name));
+    await changeCluster(options, (broker) => broker.deleteTopic(name, topicId));
     // The topic is gone, so a failure of this check must not look like one of the deletion.
     const gap = await readFromCluster(options, (broker) => checkUndo(broker, topicId!)).catch(
       () => undefined,
@@ -286,12 +291,14 @@ function registerConfig(topic: Command): void {
   addReadingOptions(addYesOption(command)).action(async (name: string, options: Options) => {
     const changes = changesOf(options);
     if (Object.keys(changes).length > 0) {
-      const question = () =>
-        readFromCluster(options, (broker) => questionFor(broker, name, changes));
-      await confirm(question, { ...options, refused: 'Nothing was changed.' });
+      const { question, ...expected } = isInteractive(options)
+        ? await readFromCluster(options, (broker) => questionFor(broker, name, changes))
+        : {};
+      if (question !== undefined)
+        await confirm(question, { ...options, refused: 'Nothing was changed.' });
       await changeCluster(options, async (broker) => {
         await findTopic(broker, name);
-        await broker.alterTopicConfig(name, changes);
+        await broker.alterTopicConfig(name, changes, expected);
       });
     }
     const entries = await inspectCluster(options, async (broker) => {
@@ -306,14 +313,15 @@ async function questionFor(
   broker: BrokerApi,
   name: string,
   changes: ReturnType<typeof changesOf>,
-): Promise<string | undefined> {
-  const all = (await findTopic(broker, name)).partitions.map(({ partition }) => partition);
+): Promise<ExpectedTopic & { readonly question?: string }> {
+  const { topicId, partitions } = await findTopic(broker, name);
   // The broker refuses every change that would lose records.
-  if ((await protectionOf(broker, name)) === 'topic') return undefined;
-  const { describeLoss } = await import('../record-loss.ts');
-  const loss = await describeLoss(broker, name, changes);
-  if (loss === undefined) return undefined;
+  if ((await protectionOf(broker, name)) === 'topic') return {};
+  const { previewChanges } = await import('../record-loss.ts');
+  const { loss, configs = {} } = await previewChanges(broker, name, changes);
+  if (loss === undefined) return { topicId, configs };
+  const all = partitions.map(({ partition }) => partition);
   const { prepareUndo } = await import('../restore/undo.ts');
   printNotice(await prepareUndo(broker, name, all, 'trim'));
-  return `In topic ${name}, this ${loss}. Change it?`;
+  return { topicId, configs, question: `In topic ${name}, this ${loss}. Change it?` };
 }

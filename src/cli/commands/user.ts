@@ -3,12 +3,16 @@ import { changeUsers } from '../../broker/admin-operations/alter-user-credential
 import { listAcls } from '../../broker/admin-operations/list-acls.ts';
 import { listUsers } from '../../broker/admin-operations/list-users.ts';
 import { showAcl } from '../../broker/access-control/acl/format-acl.ts';
-import { showUser, type Acl } from '../../model/acl.ts';
-import { SCRAM_MECHANISMS, type UserEntry } from '../../model/scram-user-credentials.ts';
+import { showUser, WILDCARD, type Acl } from '../../model/acl.ts';
+import {
+  SCRAM_MECHANISMS,
+  userNameFault,
+  type UserEntry,
+} from '../../model/scram-user-credentials.ts';
 import { credentialOf } from '../../security/scram-password-hashing.ts';
 import type { BrokerOption } from '../connect/broker-urls.ts';
 import { CliError } from '../cli-error.ts';
-import { addYesOption, confirm, type ConfirmOptions } from '../confirm.ts';
+import { addYesOption, confirm, isInteractive, type ConfirmOptions } from '../confirm.ts';
 import { newPassword } from '../read-new-password.ts';
 import {
   addReadingOptions,
@@ -45,6 +49,8 @@ function registerAdd(user: Command): void {
     );
   type Options = ReadingOptions & ConfirmOptions & { newPasswordFile?: string };
   addYesOption(addReadingOptions(command)).action(async (name: string, options: Options) => {
+    const fault = userNameFault(name);
+    if (fault !== undefined) throw new CliError(fault, 'choose another name.');
     const isKnown = (await entriesOf(name, options)).length > 0;
     if (isKnown) {
       const question = `User ${name} already exists. With a new password, its clients can no longer log in. Change it?`;
@@ -56,7 +62,8 @@ function registerAdd(user: Command): void {
         return { user: name, mechanism, credential: await credentialOf(mechanism, password) };
       }),
     );
-    await changeCluster(options, (broker) => broker.ask(changeUsers, { set, removed: [] }));
+    const change = { set, removed: [], ...(isInteractive(options) && { exist: isKnown }) };
+    await changeCluster(options, (broker) => broker.ask(changeUsers, change));
     await printResult(
       options,
       { user: name, isNew: !isKnown },
@@ -88,16 +95,23 @@ function registerRemove(user: Command): void {
         'list the users with: npx flotilla user list',
       );
     }
-    await confirm(`Remove the password of ${name}, and disconnect the clients that use it?`, {
-      ...options,
-      refused: 'Nothing was changed.',
-    });
+    const question = async (): Promise<string> => {
+      const own = await readFromCluster(
+        options,
+        async (broker) => broker.hello?.user,
+      );
+      const warning =
+        own === name ? 'You are logged in as this user, and will be locked out.\n' : '';
+      return `${warning}Remove the password of ${name}, and disconnect the clients that use it?`;
+    };
+    await confirm(question, { ...options, refused: 'Nothing was changed.' });
     await changeCluster(options, (broker) => broker.ask(changeUsers, { set: [], removed }));
     await printResult(options, { user: name }, `Removed the user ${name}.`);
     printNotice(
       `Only its password was removed. Tokens and certificates for ${name} still log in, and keep its permissions.`,
     );
-    const rules = await rulesOf(name, options);
+    // The rules for `User:*` are everyone's.
+    const rules = name === WILDCARD ? [] : await rulesOf(name, options);
     if (rules.length === 0) return;
     const lines = rules.map((acl) => `npx flotilla acl remove ${showAcl(acl)}`);
     printNotice(

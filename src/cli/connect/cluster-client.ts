@@ -17,7 +17,7 @@ import { isBrokerError } from './retry-rules.ts';
 /** The part of a connection that this file needs. */
 export interface Connection extends BrokerApi {
   readonly url: string;
-  readonly hello?: { readonly clusterId: string };
+  readonly hello?: { readonly clusterId: string; readonly user?: string };
   /** One second of the producer quota, or Infinity. */
   readonly writes?: { readonly windowBytes: number };
   readonly closed: Promise<string>;

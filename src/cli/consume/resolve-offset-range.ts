@@ -71,20 +71,22 @@ export async function resolveRange(
   }
 }
 
-export async function findTime(
+async function findTime(
   list: ListOffset,
   tp: TopicPartition,
   timestampMs: number,
   allowsGaps: boolean,
 ): Promise<number | undefined> {
   if (allowsGaps) return (await list({ kind: 'timestamp', timestampMs })).offset;
-  return findRetainedTime(list, tp, timestampMs).catch((error: unknown) => {
-    const isGone = error instanceof BrokerError && error.errorName === 'OFFSET_OUT_OF_RANGE';
-    throw isGone ? deletedError(error.message) : error;
-  });
+  return findRetainedTime(list, tp, timestampMs).catch(explainDeleted);
 }
 
-export function checkRetained(tp: TopicPartition, offset: number, earliest: ListedOffset): void {
+export function explainDeleted(error: unknown): never {
+  const isGone = error instanceof BrokerError && error.errorName === 'OFFSET_OUT_OF_RANGE';
+  throw isGone ? deletedError(error.message) : error;
+}
+
+function checkRetained(tp: TopicPartition, offset: number, earliest: ListedOffset): void {
   if (isDeleted(earliest, offset)) throw deletedError(deletedMessage(tp, offset, earliest.offset!));
 }
 

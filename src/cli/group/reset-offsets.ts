@@ -4,7 +4,6 @@
  */
 import { shellOperand } from '../../base/shell-quoting.ts';
 import type { BrokerApi } from '../../api/broker-api.ts';
-import type { ListOffset } from '../../api/read-range.ts';
 import { countOf } from '../../base/format-units.ts';
 import { sharesOf } from '../../broker/diagnostics/groups/describe-share-group.ts';
 import { retryDelayOf } from '../../model/retry-topic.ts';
@@ -12,8 +11,8 @@ import { byTopicAndPartition, type TopicPartition } from '../../model/topic-part
 import { CliError } from '../cli-error.ts';
 import { UnknownGroup } from './unknown-group.ts';
 import type { StartAt } from '../consume/parse-offset-option.ts';
-import { checkRetained, findTime } from '../consume/resolve-offset-range.ts';
-import { planOffsets, type SeekStep } from '../../model/seek-plan.ts';
+import { explainDeleted } from '../consume/resolve-offset-range.ts';
+import { planOffsets, type SeekStep } from '../../api/group/seek-plan.ts';
 import { findTopic } from '../find-topic.ts';
 import { describeGroup, eachOf } from './group-offsets.ts';
 import { itemError } from '../../api/group/item-error.ts';
@@ -60,20 +59,12 @@ export async function planSeek(broker: BrokerApi, request: SeekRequest): Promise
   const topics =
     request.topics ?? (await withoutDeleted(broker, [...new Set(read.map(({ topic }) => topic))]));
   const partitions = await partitionsOf(broker, topics, request.partition);
-  const ranges = await eachOf(partitions.toSorted(byTopicAndPartition), async (tp) => {
-    // The consumers' isolation level is unknown, so the end is the one that `group describe` shows.
-    const list: ListOffset = (at) => broker.listOffsets({ ...tp, at, readCommitted: false });
-    // The earliest offset of a tiered topic is in the archive, which may be unreachable.
-    const earliest = to.kind === 'end' ? undefined : await list({ kind: 'earliest' });
-    const start = earliest?.offset ?? 0;
-    const end = (await list({ kind: 'latest' })).offset ?? start;
-    if (to.kind === 'offset' && !allowsGaps) checkRetained(tp, to.offset, earliest!);
-    const atTime =
-      to.kind === 'time' ? await findTime(list, tp, to.timestampMs, allowsGaps) : undefined;
-    return { ...tp, from: committed.get(`${tp.topic}/${tp.partition}`), start, end, atTime };
-  });
-  // `checkRetained` has refused an offset from which records are gone.
-  const { steps, refusal } = planOffsets(ranges, to, true);
+  const origins = partitions
+    .toSorted(byTopicAndPartition)
+    .map((tp) => ({ ...tp, from: committed.get(`${tp.topic}/${tp.partition}`) }));
+  const { steps, refusal } = await planOffsets(broker, origins, to, allowsGaps).catch(
+    explainDeleted,
+  );
   if (refusal === undefined) return steps;
   throw new CliError(refusal, 'use --to end, or choose one partition with -t and -p.');
 }

@@ -4,7 +4,6 @@
  */
 import { ACL_KIND, aclEntry, aclOfKey } from '../../broker/access-control/acl/acl-entries.ts';
 import { showAcl } from '../../broker/access-control/acl/format-acl.ts';
-import { denialFault } from '../../broker/access-control/acl/validate-acl.ts';
 import { quotaKey, readQuotas } from '../../broker/access-control/quotas/quota-entries.ts';
 import {
   findCredential,
@@ -23,6 +22,8 @@ import { listUsers } from '../../broker/admin-operations/list-users.ts';
 import { markAccessRestore } from '../../broker/admin-operations/restore.ts';
 import { groupsWithConfigs, ownGroupConfigs } from '../../metadata/group-configs.ts';
 import type { MetadataImage } from '../../metadata/metadata-image.ts';
+import { aclFault } from '../../model/acl-checks.ts';
+import { userNameFault } from '../../model/scram-user-credentials.ts';
 import { isBrokerError } from '../connect/retry-rules.ts';
 import type { RestoreJob } from './restore-context.ts';
 import type { RestoreRequest } from './restore-plan.ts';
@@ -114,19 +115,22 @@ async function missingAccess({ use }: RestoreJob, image: MetadataImage) {
   for (const { user } of await use((broker) => broker.ask(listUsers, {}))) users.delete(user);
   const keys = new Set(image.entries(ACL_KIND).keys());
   for (const acl of await use((broker) => broker.ask(listAcls, {}))) keys.delete(aclEntry(acl).key);
-  // Older versions stored deny rules that have no effect, which the brokers now reject.
-  const { acls = [], idle = [] } = Object.groupBy(
-    [...keys].flatMap((key) => aclOfKey(key) ?? []),
-    (acl) => (denialFault(acl) === undefined ? 'acls' : 'idle'),
-  );
-  return { users: [...users], acls, idle };
+  const refused = [...users].filter((user) => userNameFault(user) !== undefined);
+  return {
+    users: [...users.difference(new Set(refused))],
+    refused,
+    acls: [...keys].flatMap((key) => aclOfKey(key) ?? []),
+  };
 }
 
 export async function restoreAccess(job: RestoreJob, image: MetadataImage): Promise<AddedAccess> {
   const { use } = job;
-  const { users, acls, idle } = await missingAccess(job, image);
-  for (const acl of idle)
-    job.warn(`The rule ${showAcl(acl)} was not restored, because ${denialFault(acl)}.`);
+  const { users, refused, acls } = await missingAccess(job, image);
+  for (const user of refused) job.warn(`The user ${user} was not restored. ${userNameFault(user)}`);
+  for (const acl of acls) {
+    const fault = aclFault(acl);
+    if (fault !== undefined) job.warn(`Check the restored rule ${showAcl(acl)}: ${fault}.`);
+  }
   const credentials = usersIn(image)
     .map(({ user, mechanism }) => ({ user, mechanism }))
     .map((id) => ({ ...id, credential: findCredential(image, id)! }));
@@ -146,7 +150,8 @@ export async function restoreAccess(job: RestoreJob, image: MetadataImage): Prom
   const denied = acls.filter(({ permission }) => permission === 'deny');
   const ordered = [...denied, ...acls.filter(({ permission }) => permission !== 'deny')];
   for (const some of inChunks(ordered, 10 * ENTRIES_PER_REQUEST)) {
-    await use((broker) => broker.ask(createAcls, some));
+    const restored = some.map((acl) => ({ ...acl, isRestored: true as const }));
+    await use((broker) => broker.ask(createAcls, restored));
   }
   await markAccess(job, 'complete').catch((error: unknown) => {
     if (!isBrokerError(error) || error.errorName !== 'CLUSTER_AUTHORIZATION_FAILED') throw error;

@@ -26,16 +26,17 @@ export async function abortById(transactionalId: string, options: AbortOptions):
     );
   }
   let isAborted = false;
+  let text = `${id} has no transaction to abort.`;
   if (view.state === 'Ongoing') {
     await ask(view, 'Abort it, discard its records and fence its producer?', options);
     const answer = await changeCluster(options, (broker) =>
-      broker.transaction({ kind: 'terminate', transactionalId }),
+      broker.transaction({ kind: 'terminate', transactionalId, startedMs: view.startedMs! }),
     );
     isAborted = answer.wasOpen;
+    text = isAborted
+      ? `Aborted transaction ${id}. Its producer is fenced and must restart.`
+      : `That transaction of ${id} has ended in the meantime, so nothing was aborted.`;
   }
-  const text = isAborted
-    ? `Aborted transaction ${id}. Its producer is fenced and must restart.`
-    : `${id} has no transaction to abort.`;
   await print({ transactionalId, isAborted }, text, options);
 }
 

@@ -287,12 +287,16 @@ export class BrokerClient implements api.BrokerApi {
     return responses.createdTopicFromWire(await this.call('createTopic', { createTopic }));
   }
 
-  async deleteTopic(name: string): Promise<void> {
-    await this.call('deleteTopic', { deleteTopic: { name } });
+  async deleteTopic(name: string, topicId = ''): Promise<void> {
+    await this.call('deleteTopic', { deleteTopic: { name, topicId } });
   }
 
-  async addPartitions(name: string, partitionCount: number): Promise<void> {
-    const addPartitions = requests.addPartitionsRequestToWire(name, partitionCount);
+  async addPartitions(
+    name: string,
+    partitionCount: number,
+    { topicId = '' }: api.AddPartitionsOptions = {},
+  ): Promise<void> {
+    const addPartitions = { ...requests.addPartitionsRequestToWire(name, partitionCount), topicId };
     await this.call('addPartitions', { addPartitions });
   }
 
@@ -308,8 +312,13 @@ export class BrokerClient implements api.BrokerApi {
   async alterTopicConfig(
     name: string,
     changes: Readonly<Record<string, string | null>>,
+    { topicId = '', configs = {} }: api.ExpectedTopic = {},
   ): Promise<void> {
-    const alterTopicConfig = requests.alterTopicConfigRequestToWire(name, changes);
+    const alterTopicConfig = {
+      ...requests.alterTopicConfigRequestToWire(name, changes),
+      topicId,
+      configs,
+    };
     await this.call('alterTopicConfig', { alterTopicConfig });
   }
 

@@ -175,8 +175,8 @@ export class ControllerClient {
     return response.topic;
   }
 
-  async deleteTopic(name: string): Promise<void> {
-    await this.change({ kind: 'delete-topic', name });
+  async deleteTopic(name: string, topicId?: string): Promise<void> {
+    await this.change({ kind: 'delete-topic', name, topicId });
   }
 
   async addPartitions(
@@ -194,8 +194,9 @@ export class ControllerClient {
   async alterTopicConfig(
     name: string,
     changes: Readonly<Record<string, string | null>>,
+    topicId?: string,
   ): Promise<void> {
-    await this.change({ kind: 'alter-topic-config', name, changes });
+    await this.change({ kind: 'alter-topic-config', name, topicId, changes });
   }
 
   /** Returns false, and changes nothing, if the topic's config overrides differ from `before`. */
@@ -203,8 +204,15 @@ export class ControllerClient {
     name: string,
     changes: Readonly<Record<string, string | null>>,
     before: ReadonlyMap<string, string>,
+    topicId?: string,
   ): Promise<boolean> {
-    const { kind } = await this.change({ kind: 'alter-topic-config', name, changes, before });
+    const { kind } = await this.change({
+      kind: 'alter-topic-config',
+      name,
+      topicId,
+      changes,
+      before,
+    });
     return kind !== 'outdated';
   }
 

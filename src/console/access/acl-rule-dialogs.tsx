@@ -10,6 +10,7 @@ import {
   type AclPattern,
   type AclPermission,
 } from '../../model/acl.ts';
+import { aclFault, faultText, PRINCIPAL_HINT, principalOf } from '../../model/acl-checks.ts';
 import { FormDialog } from '../components/form-dialog.tsx';
 import { administer } from '../broker-client/call-admin-operation.ts';
 import { connection } from '../broker-client/broker-connection.ts';
@@ -48,18 +49,20 @@ export function NewRule({
       isIncomplete={operations.value.length === 0}
       onClose={onClose}
       submit={async (text) => {
-        const user = principal ?? USER_PREFIX + text('user').trim();
+        const user = principal ?? principalOf(text('user').trim());
+        if (user === undefined) throw new Error(PRINCIPAL_HINT);
         const rule = {
           principal: user,
           permission: permission.value,
-          host: text('host') || WILDCARD,
+          host: text('host').trim().toLowerCase() || WILDCARD,
           ...targetFrom(resource.value, text),
         };
         const group = isReader ? text('group').trim() : '';
         const acls = aclsOf({ ...rule, operations: operations.value });
-        await administer({
-          createAcls: { acls: group === '' ? acls : [...acls, readGroup(rule, group)] },
-        });
+        if (group !== '') acls.push(readGroup(rule, group));
+        const fault = acls.map(aclFault).find(Boolean);
+        if (fault) throw new Error(faultText(fault));
+        await administer({ createAcls: { acls } });
       }}
     >
       {principal === undefined && (

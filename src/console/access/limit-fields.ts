@@ -5,6 +5,7 @@
 import { WILDCARD } from '../../model/acl.ts';
 import {
   QUOTA_LIMITS,
+  type Quota,
   type QuotaChange,
   type QuotaEntity,
   type QuotaLimit,
@@ -13,7 +14,7 @@ import {
 interface LimitField {
   readonly label: string;
   readonly unit: number;
-  show(value: number | undefined): string;
+  readonly show: (value: number | undefined) => string;
 }
 
 const MB = 1_000_000;
@@ -35,16 +36,21 @@ function field(label: string, unit: number): LimitField {
  */
 export function limitsFrom(
   text: (field: string) => string,
-  entity: QuotaEntity | undefined,
+  entity: (QuotaEntity & Partial<Pick<Quota, 'limits'>>) | undefined,
 ): QuotaChange {
-  const limits = QUOTA_LIMITS.map((name) => {
+  const limits = QUOTA_LIMITS.flatMap((name) => {
     const value = text(name).trim();
-    return [name, value === '' ? null : Number(value) * limitFields[name].unit] as const;
+    const { show, unit } = limitFields[name];
+    // Someone else may have changed a limit that this user has left alone.
+    if (value === show(entity?.limits?.[name])) return [];
+    const limit = Number(value) * unit;
+    return [[name, value === '' ? null : unit === 1 ? limit : Math.round(limit)] as const];
   });
   const { user = nameFrom(text('user')), clientId = nameFrom(text('clientId')) } = entity ?? {};
   if (user === undefined && clientId === undefined) {
     throw new Error('Enter a user, a client id, or both.');
   }
+  if (limits.length === 0) throw new Error('No limit was changed.');
   return {
     ...(user === undefined ? {} : { user }),
     ...(clientId === undefined ? {} : { clientId }),
@@ -53,8 +59,8 @@ export function limitsFrom(
 }
 
 /**
- * Rejects a new quota for an entity that already has one. Otherwise, the empty fields of the form
- * would remove the entity's existing limits.
+ * Rejects a new quota for an entity that already has one. Otherwise, the form would overwrite
+ * limits that it has not shown.
  */
 export function rejectDuplicate(change: QuotaEntity, quotas: readonly QuotaEntity[]): void {
   if (!quotas.some((one) => entityKey(one) === entityKey(change))) return;

@@ -3,6 +3,7 @@ import { useView, type ViewError } from '../broker-client/use-api-subscription.t
 import type { Known } from './users.ts';
 
 const INTERVAL_MS = 2000;
+const POLL_MS = 100;
 
 export interface AccessView {
   /**
@@ -15,8 +16,24 @@ export interface AccessView {
   readonly errors: readonly ViewError[];
 }
 
+export function useUsers() {
+  return useView<Pick<Known, 'users'>>('/v1/users', INTERVAL_MS);
+}
+
+/** Waits for the next update after a change, so that the following page does not contradict it. */
+export async function untilListed(
+  users: ReturnType<typeof useUsers>,
+  name: string,
+  isListed: boolean,
+): Promise<void> {
+  for (let waitedMs = 0; waitedMs < 3 * INTERVAL_MS; waitedMs += POLL_MS) {
+    if (users.peek().value?.users.some(({ user }) => user === name) === isListed) return;
+    await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+  }
+}
+
 export function useAccess(): AccessView {
-  const users = useView<Pick<Known, 'users'>>('/v1/users', INTERVAL_MS).value;
+  const users = useUsers().value;
   const acls = useView<Pick<Known, 'acls'>>('/v1/acls', INTERVAL_MS).value;
   const quotas = useView<Pick<Known, 'quotas'>>('/v1/quotas', INTERVAL_MS).value;
   const views = [users, acls, quotas];

@@ -2,14 +2,18 @@
 import { useMemo } from 'preact/hooks';
 import { useSignal } from '@preact/signals';
 import { countOf } from '../../base/format-units.ts';
-import { USER_PREFIX } from '../../model/acl.ts';
+import { quotaToWire } from '../../api/wire/quota-codec.ts';
+import { QUOTA_LIMITS } from '../../model/quotas.ts';
+import { connection } from '../broker-client/broker-connection.ts';
+import { untilListed, useUsers } from './use-access.ts';
+import { USER_PREFIX, WILDCARD } from '../../model/acl.ts';
 import type { UserEntry } from '../../model/scram-user-credentials.ts';
-import { FormDialog } from '../components/form-dialog.tsx';
+import { CheckBox, FormDialog } from '../components/form-dialog.tsx';
 import { UserText } from '../components/untrusted-text.tsx';
 import { administer } from '../broker-client/call-admin-operation.ts';
 import { href } from '../router.ts';
 import { credentialsOf, suggestedPassword } from './derive-scram-credentials.ts';
-import { faultOfNewName, nameOf, type Person } from './users.ts';
+import { faultOfNewName, type Person } from './users.ts';
 
 export function NewUser({
   users,
@@ -23,16 +27,18 @@ export function NewUser({
   readonly onClose: () => void;
 }) {
   const name = useSignal('');
+  const listed = useUsers();
   const fault = faultOfNewName(name.value, users);
   return (
     <FormDialog
       title="New user"
       action="Add the user"
-      isIncomplete={fault !== undefined}
+      refusal={fault}
       onClose={onClose}
       submit={async (text) => {
         const user = text('name').trim();
-        await setPassword(user, text('password'));
+        await setPassword(user, text('password'), false);
+        await untilListed(listed, user, true);
         return href`/access/${USER_PREFIX + user}`;
       }}
     >
@@ -47,11 +53,6 @@ export function NewUser({
           onInput={({ currentTarget }) => (name.value = currentTarget.value)}
         />
       </label>
-      {fault !== undefined && (
-        <p class="field-error" role="alert">
-          {fault}
-        </p>
-      )}
       <PasswordField />
     </FormDialog>
   );
@@ -70,7 +71,7 @@ export function NewPassword({
       action="Change the password"
       kind="danger"
       onClose={onClose}
-      submit={(text) => setPassword(user, text('password'))}
+      submit={(text) => setPassword(user, text('password'), true)}
     >
       <p>
         Clients that log in as{' '}
@@ -104,9 +105,9 @@ function PasswordField() {
   );
 }
 
-async function setPassword(user: string, password: string): Promise<void> {
+async function setPassword(user: string, password: string, exist: boolean): Promise<void> {
   const set = await credentialsOf(user, password);
-  await administer({ changeUsers: { set } });
+  await administer({ changeUsers: { set, exist } });
 }
 
 export function RemoveUser({
@@ -116,8 +117,12 @@ export function RemoveUser({
   readonly person: Person;
   readonly onClose: () => void;
 }) {
-  const { principal, mechanisms, acls } = person;
-  const user = nameOf(principal);
+  const { principal, mechanisms, quotas } = person;
+  const user = principal.slice(USER_PREFIX.length);
+  const isOwn = user === connection.value?.hello.user;
+  // The rules for `User:*` are everyone's. And the removal of one's own login ends the connection.
+  const acls = user === WILDCARD || isOwn ? [] : [...person.acls];
+  const listed = useUsers();
   return (
     <FormDialog
       title={`Remove ${user}?`}
@@ -125,9 +130,16 @@ export function RemoveUser({
       kind="danger"
       onClose={onClose}
       submit={async (text) => {
+        // This needs another permission than the other steps, so its refusal must come first.
+        if (text('quotas') !== '') {
+          const limits = Object.fromEntries(QUOTA_LIMITS.map((name) => [name, null]));
+          const cleared = quotas.map((quota) => quotaToWire({ ...quota, limits }));
+          await administer({ changeQuotas: { quotas: cleared } });
+        }
         const removed = mechanisms.map((mechanism) => ({ user, mechanism }));
         await administer({ changeUsers: { removed } });
-        if (text('acls') !== '') await administer({ deleteAcls: { acls: [...acls] } });
+        if (text('acls') !== '') await administer({ deleteAcls: { acls } });
+        await untilListed(listed, user, false);
         return '/access';
       }}
     >
@@ -135,13 +147,25 @@ export function RemoveUser({
         Clients can no longer log in with this user's password, and their connections are closed
         immediately.
       </p>
-      {acls.length > 0 && (
-        <label class="check">
-          <input type="checkbox" name="acls" defaultChecked />
-          Also remove its {countOf(acls.length, 'permission')}. Otherwise, a new user with this name
-          inherits them.
-        </label>
+      {isOwn && (
+        <p>
+          <strong>You are logged in as this user, and will be locked out.</strong> Its permissions
+          stay.
+        </p>
       )}
+      <CheckBox
+        name="acls"
+        isChecked
+        label={
+          acls.length > 0 &&
+          `Also remove its ${countOf(acls.length, 'permission')}. Otherwise, a new user with this name inherits them.`
+        }
+      />
+      <CheckBox
+        name="quotas"
+        isChecked
+        label={quotas.length > 0 && `Also remove its ${countOf(quotas.length, 'quota')}.`}
+      />
     </FormDialog>
   );
 }

@@ -1,7 +1,7 @@
 /** Groups users, ACLs and quotas by principal. */
 import { USER_PREFIX, WILDCARD, type Acl } from '../../model/acl.ts';
 import type { Quota } from '../../model/quotas.ts';
-import type { UserEntry } from '../../model/scram-user-credentials.ts';
+import { userNameFault, type UserEntry } from '../../model/scram-user-credentials.ts';
 import { ruleText, rulesOf } from './rules.ts';
 
 export interface Person {
@@ -70,7 +70,8 @@ export function faultOfNewName(
   users: readonly UserEntry[] | undefined,
 ): string | undefined {
   if (users === undefined) return 'The list of users is currently unavailable.';
-  if (!users.some(({ user }) => user === name.trim())) return undefined;
+  if (name === '') return undefined;
+  if (!users.some(({ user }) => user === name.trim())) return userNameFault(name.trim());
   return "A user with this name already exists. You can change the password on that user's page.";
 }
 

@@ -18,15 +18,17 @@ const CUT_OFF: BlockedReason = { text: 'The console is not connected to a broker
 /**
  * Returns why the user cannot perform the operation, or undefined if nothing is known to prevent
  * it. `allowed` lists the user's permitted operations on the target, and is undefined until they
- * are known.
+ * are known. `command` makes the same change from a terminal.
  */
 export function blockedReason(
   operation: string,
   target: string,
   allowed: readonly string[] | undefined,
+  command?: string,
 ): BlockedReason | undefined {
   if (connection.value === undefined) return CUT_OFF;
-  if (!canWrite.value) return READ_ONLY;
+  if (!canWrite.value)
+    return command ? { text: `${READ_ONLY.text} Or use a terminal:`, command } : READ_ONLY;
   if (allowed === undefined || allowed.includes(operation)) return undefined;
   const user = `User:${connection.value?.hello.user ?? 'ANONYMOUS'}`;
   return {

@@ -1,10 +1,12 @@
 import { signal } from '@preact/signals';
 import { useMemo, useRef } from 'preact/hooks';
+import { forThisCluster } from '../command-line.ts';
 
 const CONFIRMATION_MS = 1500;
 
 /** A suggested command line with a copy button. */
-export function Command({ line }: { readonly line: string }) {
+export function Command(props: { readonly line: string }) {
+  const line = forThisCluster(props.line, location);
   const text = useRef<HTMLElement>(null);
   const isCopied = useMemo(() => signal(false), []);
   const copy = async (): Promise<void> => {

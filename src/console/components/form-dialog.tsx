@@ -5,6 +5,7 @@
 import { useSignal } from '@preact/signals';
 import type { ComponentChildren } from 'preact';
 import { useRef } from 'preact/hooks';
+import { connection } from '../broker-client/broker-connection.ts';
 import { textsIn } from '../form-field-reader.ts';
 import { go } from '../router.ts';
 import { Button } from './button.tsx';
@@ -17,24 +18,34 @@ export interface FormDialogProps {
   readonly action: ComponentChildren;
   /** Use `danger` for destructive actions. */
   readonly kind?: 'main' | 'danger';
+  /** Disables the submit button, for example while a preview is loading. */
   readonly isIncomplete?: boolean;
+  /** Why the change cannot be made now. It disables the submit button too. */
+  readonly refusal?: string | undefined;
+  /** Set this if `submit` obeys `stop`. Otherwise, a submitted change cannot be cancelled. */
+  readonly canStop?: boolean;
   /**
    * Called when the form is submitted. `text(name)` returns the value of a form field. If the
    * promise resolves with a route, the console navigates to it. If it rejects, the dialog shows the
    * error message.
    */
-  readonly submit: (text: (name: string) => string) => Promise<string | void>;
+  readonly submit: (text: (name: string) => string, stop: AbortSignal) => Promise<string | void>;
   readonly onClose: () => void;
   readonly children: ComponentChildren;
 }
 
 export function FormDialog(props: FormDialogProps) {
   const { title, action, kind = 'main', isIncomplete = false, submit, onClose, children } = props;
+  // Without a connection, whatever the dialog shows may be out of date.
+  const refusal = connection.value ? props.refusal : 'The console is not connected to a broker.';
   const error = useSignal<string | undefined>(undefined);
   const isBusy = useSignal(false);
   /** True if the user closed the dialog before the response arrived. */
   const isLeft = useRef(false);
+  const stop = useRef<AbortController>(null);
   const leave = (): void => {
+    // The dialog stays open, to say how far the change got.
+    if (isBusy.value && props.canStop) return stop.current!.abort();
     isLeft.current = true;
     onClose();
   };
@@ -44,7 +55,8 @@ export function FormDialog(props: FormDialogProps) {
     isBusy.value = true;
     error.value = undefined;
     try {
-      const next = await submit(textsIn(form));
+      stop.current = new AbortController();
+      const next = await submit(textsIn(form), stop.current.signal);
       if (isLeft.current) return;
       if (typeof next === 'string') go(next);
       onClose();
@@ -66,18 +78,19 @@ export function FormDialog(props: FormDialogProps) {
         }}
       >
         {children}
-        {error.value !== undefined && (
-          <p class="failure" role="alert">
-            {error.value}
-          </p>
-        )}
+        <Refusal text={error.value} />
+        {!isBusy.value && <Refusal text={refusal} />}
         <div class="form-end">
-          <Button type="submit" kind={kind} isDisabled={isBusy.value || isIncomplete}>
+          <Button
+            type="submit"
+            kind={kind}
+            isDisabled={isBusy.value || isIncomplete || refusal !== undefined}
+          >
             {action}
           </Button>
           {/* Focus Cancel, so that Enter does not trigger a destructive action. */}
           <Button onClick={leave} hasFocus={kind === 'danger'}>
-            Cancel
+            {isBusy.value ? (props.canStop ? 'Stop' : 'Close') : 'Cancel'}
           </Button>
         </div>
       </form>
@@ -85,72 +98,30 @@ export function FormDialog(props: FormDialogProps) {
   );
 }
 
-interface PutBackDialogProps {
-  readonly title: string;
-  /**
-   * The label of a check box with which the user agrees to retry a dead letter even if its origin
-   * cannot be verified. Without a label, the check box is hidden.
-   */
-  readonly trustLabel: ComponentChildren;
-  /**
-   * The label of the check box that selects all records. If there is no label, the check box is not
-   * shown.
-   */
-  readonly allLabel?: string;
-  /** Shows the check box that appends a queue's records to their source topic. */
-  readonly mayAppend?: boolean;
-  readonly submit: (choices: {
-    readonly isAll: boolean;
-    readonly isTrusted: boolean;
-    readonly isAppended: boolean;
-  }) => Promise<void>;
-  readonly onClose: () => void;
-  readonly children: ComponentChildren;
-}
-
-/** Asks for confirmation before retrying a record that consumers failed to process. */
-export function PutBackDialog({
-  title,
-  trustLabel,
-  allLabel,
-  mayAppend,
-  submit,
-  onClose,
-  children,
-}: PutBackDialogProps) {
+export function Refusal({ text }: { readonly text: string | undefined }) {
+  if (text === undefined) return null;
   return (
-    <FormDialog
-      title={title}
-      action="Retry"
-      onClose={onClose}
-      submit={(text) =>
-        submit({
-          isAll: text('all') !== '',
-          isTrusted: text('trust') !== '',
-          isAppended: text('append') !== '',
-        })
-      }
-    >
-      <p>{children}</p>
-      <CheckBox name="all" label={allLabel} />
-      <CheckBox name="trust" label={trustLabel} />
-      <CheckBox
-        name="append"
-        label={
-          mayAppend &&
-          'Append to the source topic instead, so that all other groups receive it again too'
-        }
-      />
-    </FormDialog>
+    <p class="failure" role="alert">
+      <UserText text={text} />
+    </p>
   );
 }
 
-function CheckBox({ name, label }: { readonly name: string; readonly label: ComponentChildren }) {
+/** Renders nothing without a label. */
+export function CheckBox({
+  name,
+  label,
+  isChecked = false,
+}: {
+  readonly name: string;
+  readonly label: ComponentChildren;
+  readonly isChecked?: boolean;
+}) {
   if (!label) return null;
   return (
     <label class="check">
-      <input type="checkbox" name={name} />
-      {label}
+      <input type="checkbox" name={name} defaultChecked={isChecked} />
+      <span>{label}</span>
     </label>
   );
 }

@@ -10,9 +10,11 @@ import {
   listDeadLetters,
   type DeadLetterQueue,
 } from '../../client/dead-letters/list-dead-letters.ts';
+import type { FlotillaConnection } from '../../client/connection/open-connection.ts';
 import { askShare } from '../../client/share/send-request.ts';
 import { write } from '../broker-client/send-mutating-request.ts';
 import { count } from '../format-values.ts';
+import { LAST_OFFSETS } from './use-group-letters.ts';
 
 const SKIPPED: Readonly<Record<SkipReason, string>> = {
   foreign:
@@ -24,27 +26,21 @@ const SKIPPED: Readonly<Record<SkipReason, string>> = {
     'The original record is gone, so the copy in the dead letter cannot be verified. Check it, then select both checkboxes.',
 };
 
-interface Selection {
-  /** The partition and offset of one dead letter in its topic. Undefined selects all of them. */
-  readonly place: { readonly partition: number; readonly offset: number } | undefined;
-  /** How many offsets to search at the end of each partition. Default: all. */
-  readonly lastOffsets?: number;
-}
-
-/** Lists the dead letters again first, because someone else may have settled them meanwhile. */
+/**
+ * Retries or deletes the dead letters that a dialog has shown. It lists them again first, because
+ * someone else may have settled some meanwhile.
+ */
 export function changeDeadLetters(
   action: 'retry' | 'delete',
   queue: DeadLetterQueue,
-  { place, lastOffsets }: Selection,
+  shown: readonly DeadLetter[],
+  stop: AbortSignal,
 ): Promise<void> {
-  const isSelected = (one: DeadLetter): boolean =>
-    place === undefined ||
-    (one.place.partition === place.partition &&
-      [one.place.offset, ...one.repeats].includes(place.offset));
+  const isOne = shown.length === 1;
   return write(async (broker) => {
-    const letters = (await listDeadLetters(broker, queue, lastOffsets)).filter(isSelected);
+    const letters = await stillOpen(broker, queue, shown);
     if (letters.length === 0) {
-      const subject = place === undefined ? 'Every dead letter' : 'This dead letter';
+      const subject = isOne ? 'This dead letter' : 'Every dead letter';
       throw new Error(`${subject} has already been retried or deleted.`);
     }
     const refusal = action === 'retry' && (await checkSubscribed(broker, queue, letters));
@@ -59,15 +55,56 @@ export function changeDeadLetters(
     const change = action === 'retry' ? putBack : discard;
     const skipped: Step['skipped'][number][] = [];
     let done = 0;
+    const progress = (): string =>
+      `${action === 'retry' ? 'Retried' : 'Deleted'} ${count(done)} of ${count(letters.length)}.`;
+    const checkStop = (): void => {
+      if (stop.aborted && done + skipped.length < letters.length)
+        throw new Error(`Stopped. ${progress()}`);
+    };
+    checkStop();
     for await (const step of change(writer, queue, letters)) {
       done += step.settled.length;
       skipped.push(...step.skipped);
       // These come before any write. As in the CLI, one of them refuses the whole retry.
       if (skipped[0]?.reason === 'foreign') break;
+      checkStop();
     }
     if (skipped[0] === undefined) return;
     const { id, reason } = skipped[0];
-    const progress = `Retried ${count(done)} of ${count(letters.length)}. ${id}: `;
-    throw new Error(`${place === undefined ? progress : ''}${SKIPPED[reason]}`);
+    throw new Error(`${isOne ? '' : `${progress()} ${id}: `}${SKIPPED[reason]}`);
   });
+}
+
+async function stillOpen(
+  broker: FlotillaConnection,
+  queue: DeadLetterQueue,
+  shown: readonly DeadLetter[],
+): Promise<DeadLetter[]> {
+  if (shown.length === 1) return findDeadLetter(broker, queue, shown[0]!.place);
+  const places = new Set(shown.map(placeOf));
+  return (await listDeadLetters(broker, queue)).filter(({ place, repeats }) =>
+    [place.offset, ...repeats].some((offset) => places.has(`${place.partition}/${offset}`)),
+  );
+}
+
+function placeOf({ place }: DeadLetter): string {
+  return `${place.partition}/${place.offset}`;
+}
+
+/** Returns the dead letter at this offset, or none if it is settled. Only its partition is read. */
+export async function findDeadLetter(
+  broker: FlotillaConnection,
+  queue: DeadLetterQueue,
+  { partition, offset }: { readonly partition: number; readonly offset: number },
+): Promise<DeadLetter[]> {
+  const { topic } = queue;
+  const [described] = await broker.describeTopics([topic]);
+  const skipped = described!.partitions.flatMap((one) =>
+    one.partition === partition ? [] : { topic, partition: one.partition },
+  );
+  const end = await broker.listOffsets({ topic, partition, at: { kind: 'latest' } });
+  // The margin covers earlier copies of the dead letter, and records that are appended meanwhile.
+  const lastOffsets = end.offset! - offset + LAST_OFFSETS;
+  const letters = await listDeadLetters(broker, { ...queue, skipped }, lastOffsets);
+  return letters.filter(({ place, repeats }) => [place.offset, ...repeats].includes(offset));
 }

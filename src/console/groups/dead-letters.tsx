@@ -3,31 +3,31 @@ import { useSignal } from '@preact/signals';
 import { shellOperand } from '../../base/shell-quoting.ts';
 import { countOf } from '../../base/format-units.ts';
 import type { DeadLetter } from '../../client/dead-letters/formats.ts';
-import type { DeadLetterQueue } from '../../client/dead-letters/list-dead-letters.ts';
 import { Button } from '../components/button.tsx';
 import { Command } from '../components/copyable-cli-command.tsx';
-import { FormDialog, PutBackDialog } from '../components/form-dialog.tsx';
 import { Failure, Loading, Incomplete } from '../components/states.tsx';
 import { Age } from '../components/time.tsx';
 import { UserText } from '../components/untrusted-text.tsx';
 import { blockedReason, type BlockedReason } from '../broker-client/permission-denied-reasons.ts';
 import { href } from '../router.ts';
 import { count } from '../format-values.ts';
-import { changeDeadLetters } from './change-dead-letters.ts';
+import type { LetterChoice } from './dead-letter-dialog.tsx';
 import { LAST_OFFSETS, type GroupLetters } from './use-group-letters.ts';
 import { placeOf, useLetterValues, type LetterValue } from './use-letter-values.ts';
 
 /** Few enough that the group's diagnosis, which follows, is on the first screen. */
 const SHOWN_FIRST = 5;
 
-type Choice =
-  | { readonly action: 'retry' | 'delete'; readonly letter: DeadLetter }
-  | { readonly action: 'retry-all' };
-
-export function DeadLetters({ queue, missing, found, count: counted, refresh }: GroupLetters) {
+export function DeadLetters({
+  queue,
+  missing,
+  found,
+  count: counted,
+  refresh,
+  choose,
+}: GroupLetters & { readonly choose: (choice: LetterChoice) => void }) {
   const { groupId, topic } = queue;
   const shownMax = useSignal(SHOWN_FIRST);
-  const chosen = useSignal<Choice | undefined>(undefined);
   const letters = Array.isArray(found) ? found : [];
   const shown = letters.slice(0, shownMax.value);
   const values = useLetterValues(queue, shown);
@@ -36,12 +36,13 @@ export function DeadLetters({ queue, missing, found, count: counted, refresh }: 
     <>
       <p class="queue-tools">
         <span>
-          {Array.isArray(found) && `${countOf(letters.length, 'dead letter')} in `}
+          {Array.isArray(found) &&
+            `${counted?.bound ? 'At least ' : ''}${countOf(letters.length, 'dead letter')} in `}
           <a href={href`/topics/${topic}`}>{topic}</a>
         </span>
         <Button onClick={refresh}>Refresh</Button>
-        {letters.length > 0 && (
-          <Button whyNot={whyNot} onClick={() => (chosen.value = { action: 'retry-all' })}>
+        {(letters.length > 0 || counted?.bound) && (
+          <Button whyNot={whyNot} onClick={() => choose({ action: 'retry', queue })}>
             Retry all
           </Button>
         )}
@@ -55,7 +56,7 @@ export function DeadLetters({ queue, missing, found, count: counted, refresh }: 
             letter={letter}
             value={values.get(placeOf(letter))}
             whyNot={whyNot}
-            choose={(action) => (chosen.value = { action, letter })}
+            choose={(action) => choose({ action, queue, letter })}
           />
         ))}
       </ul>
@@ -70,16 +71,6 @@ export function DeadLetters({ queue, missing, found, count: counted, refresh }: 
           letters:{' '}
           <Command line={`npx flotilla group dead-letters list ${shellOperand(groupId)}`} />
         </p>
-      )}
-      {chosen.value && (
-        <Confirm
-          queue={queue}
-          choice={chosen.value}
-          onClose={() => {
-            chosen.value = undefined;
-            refresh();
-          }}
-        />
       )}
     </>
   );
@@ -126,64 +117,5 @@ function Letter({
         </Button>
       </div>
     </li>
-  );
-}
-
-interface ConfirmProps {
-  readonly choice: Choice;
-  readonly queue: DeadLetterQueue;
-  readonly onClose: () => void;
-}
-
-function Confirm({ choice, queue, onClose }: ConfirmProps) {
-  const isShare = queue.groupType === 'share';
-  const trustLabel =
-    isShare &&
-    'Trust the copy in the dead letter if the original record is gone (only when appending)';
-  const chosen = ({ isTrusted = false, isAppended = false }) => ({
-    ...queue,
-    trustsCopies: isTrusted,
-    appendsToSource: isAppended,
-  });
-  if (choice.action === 'retry-all') {
-    return (
-      <PutBackDialog
-        title="Retry all dead letters?"
-        trustLabel={trustLabel}
-        mayAppend={isShare}
-        onClose={onClose}
-        submit={(choices) => changeDeadLetters('retry', chosen(choices), { place: undefined })}
-      >
-        Only this group receives each record again, with a fresh set of attempts.
-      </PutBackDialog>
-    );
-  }
-  const { action, letter } = choice;
-  const selection = { place: letter.place, lastOffsets: 2 * LAST_OFFSETS };
-  if (action === 'delete') {
-    return (
-      <FormDialog
-        title="Delete this dead letter?"
-        action="Delete"
-        kind="danger"
-        onClose={onClose}
-        submit={() => changeDeadLetters(action, queue, selection)}
-      >
-        <p>
-          <UserText text={letter.id} /> leaves the list, and the group will not receive it again.
-        </p>
-      </FormDialog>
-    );
-  }
-  return (
-    <PutBackDialog
-      title="Retry this record?"
-      trustLabel={letter.hasRecord && trustLabel}
-      mayAppend={isShare}
-      onClose={onClose}
-      submit={(choices) => changeDeadLetters(action, chosen(choices), selection)}
-    >
-      Only this group receives <UserText text={letter.id} /> again, with a fresh set of attempts.
-    </PutBackDialog>
   );
 }

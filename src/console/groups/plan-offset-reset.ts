@@ -1,34 +1,10 @@
-/**
- * Computes what `flotilla group seek` would do, from the data that the page has. It changes
- * nothing.
- */
+/** The selection and the texts of the form that resets offsets. */
 import { shellOperand, shellWord } from '../../base/shell-quoting.ts';
 import { showCount } from '../../base/format-units.ts';
 import { retryDelayOf } from '../../model/retry-topic.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
-import { nameOf, type GroupView, type PartitionRow } from './response-types.ts';
-import { planOffsets } from '../../model/seek-plan.ts';
-
-export type MoveTo =
-  | { readonly kind: 'start' | 'end' }
-  | { readonly kind: 'offset'; readonly count: number }
-  | { readonly kind: 'last'; readonly count: number }
-  /**
-   * `found` holds, for each partition, the offset of the first record at or after `timestampMs`, or
-   * null if there is none.
-   */
-  | {
-      readonly kind: 'time';
-      readonly timestampMs: number;
-      readonly found: ReadonlyMap<string, number | null>;
-    };
-
-export interface Move {
-  readonly topic: string;
-  readonly partition: number;
-  readonly from: number | null;
-  readonly to: number;
-}
+import type { GroupView, PartitionRow } from './response-types.ts';
+import type { SeekStep, SeekTarget } from '../../api/group/seek-plan.ts';
 
 /**
  * Filters the group's partitions by the user's selection, where an empty string means all, except
@@ -46,30 +22,12 @@ export function chosenFrom(
   );
 }
 
-/** Skips partitions whose start or end offset is unknown. */
-export function planMoves(
-  partitions: readonly PartitionRow[],
-  to: MoveTo,
-): { readonly moves: readonly Move[]; readonly refusal?: string | undefined } {
-  const known = partitions.flatMap((one) => {
-    const { topic, partition, offset, logStartOffset: start, highWatermark: end } = one;
-    const atTime = to.kind === 'time' ? to.found.get(nameOf(one)) : null;
-    if (start === null || end === null || atTime === undefined) return [];
-    return { topic, partition, from: offset ?? undefined, start, end, atTime: atTime ?? undefined };
-  });
-  const { steps, refusal } = planOffsets(
-    known,
-    to.kind === 'offset' ? { kind: 'offset', offset: to.count } : to,
-  );
-  return { moves: steps.map((step) => ({ ...step, from: step.from ?? null })), refusal };
-}
-
 /**
  * Describes the effect of an offset reset on one partition, such as `rereads 12` or `skips 5`.
  * Returns `starts here` if the group has no committed offset.
  */
-export function effectOf({ from, to }: Move): string {
-  if (from === null) return 'starts here';
+export function effectOf({ from, to }: SeekStep): string {
+  if (from === undefined) return 'starts here';
   if (from === to) return 'stays';
   const records = showCount(Math.abs(to - from));
   return to < from ? `rereads ${records}` : `skips ${records}`;
@@ -81,17 +39,19 @@ export function effectOf({ from, to }: Move): string {
  */
 export function seekCommand(
   groupId: string,
-  to: MoveTo,
+  to: SeekTarget,
   { topic, partition }: Partial<TopicPartition> = {},
+  allowsGaps = false,
 ): string {
   const only =
     (topic === undefined ? '' : ` -t ${shellWord(topic)}`) +
-    (partition === undefined ? '' : ` -p ${partition}`);
+    (partition === undefined ? '' : ` -p ${partition}`) +
+    (allowsGaps ? ' --gap-policy continue' : '');
   return `npx flotilla group seek ${shellOperand(groupId, `--to ${argumentOf(to)}${only} --execute`)}`;
 }
 
-function argumentOf(to: MoveTo): string {
+function argumentOf(to: SeekTarget): string {
   if (to.kind === 'time') return `@${new Date(to.timestampMs).toISOString()}`;
-  if (to.kind === 'offset') return String(to.count);
+  if (to.kind === 'offset') return String(to.offset);
   return to.kind === 'last' ? `-${to.count}` : to.kind;
 }

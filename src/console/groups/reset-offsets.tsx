@@ -1,29 +1,27 @@
 /** A form that resets a group's offsets, with a preview of the change. */
-import { useSignal, type Signal } from '@preact/signals';
-import { useEffect } from 'preact/hooks';
+import { useSignal } from '@preact/signals';
 import { itemError } from '../../api/group/item-error.ts';
+import { planOffsets, type SeekStep, type SeekTarget } from '../../api/group/seek-plan.ts';
 import { shellWord } from '../../base/shell-quoting.ts';
 import { countOf } from '../../base/format-units.ts';
+import { showPartitions } from '../../api/views/group-diagnostic-finding.ts';
+import { parsePosition } from '../../model/position.ts';
 import { retryDelayOf } from '../../model/retry-topic.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import { Button } from '../components/button.tsx';
 import { Command } from '../components/copyable-cli-command.tsx';
+import { Refusal } from '../components/form-dialog.tsx';
+import { Loading } from '../components/states.tsx';
+import { usePreview } from '../broker-client/use-preview.ts';
 import { Table, type Column } from '../components/table.tsx';
 import { connection } from '../broker-client/broker-connection.ts';
 import { blockedReason } from '../broker-client/permission-denied-reasons.ts';
 import { canWrite, write } from '../broker-client/send-mutating-request.ts';
 import { count } from '../format-values.ts';
-import {
-  chosenFrom,
-  effectOf,
-  planMoves,
-  seekCommand,
-  type Move,
-  type MoveTo,
-} from './plan-offset-reset.ts';
-import { nameOf, type GroupView, type PartitionRow } from './response-types.ts';
+import { chosenFrom, effectOf, seekCommand } from './plan-offset-reset.ts';
+import { nameOf, type GroupView } from './response-types.ts';
 
-type Kind = MoveTo['kind'];
+type Kind = SeekTarget['kind'];
 
 const KINDS: Readonly<Record<Kind, string>> = {
   start: 'the first record',
@@ -33,7 +31,7 @@ const KINDS: Readonly<Record<Kind, string>> = {
   time: 'a time',
 };
 
-const COLUMNS: readonly Column<Move>[] = [
+const COLUMNS: readonly Column<SeekStep>[] = [
   { title: 'Partition', value: nameOf, weight: 2 },
   { title: 'From', value: ({ from }) => from, cell: ({ from }) => count(from), isNumber: true },
   { title: 'To', value: ({ to }) => to, cell: ({ to }) => count(to), isNumber: true },
@@ -61,10 +59,12 @@ export function MoveOffsets({ group }: { readonly group: GroupView }) {
 function MoveForm({ group }: { readonly group: GroupView }) {
   // No target position is preselected, because a wrong choice would reread or skip everything.
   const kind = useSignal<Kind | ''>('');
-  const number = useSignal(0);
+  const number = useSignal('0');
   const time = useSignal(localMinute(Date.now() - 3_600_000));
   const topic = useSignal('');
   const partition = useSignal('');
+  const allowsGaps = useSignal(false);
+  const isBusy = useSignal(false);
   const outcome = useSignal<{ readonly text: string; readonly isError: boolean } | undefined>(
     undefined,
   );
@@ -76,25 +76,41 @@ function MoveForm({ group }: { readonly group: GroupView }) {
     topics.length > 1 && topic.value === '' ? [] : ofTopic.map((one) => one.partition);
   const place = { topic: topic.value, partition: partition.value };
   const chosen = chosenFrom(group, place);
-  const timestampMs = new Date(time.value).getTime();
-  const found = useOffsetsAt(chosen, kind.value === 'time' ? timestampMs : undefined);
-  const to = targetOf(kind.value, { count: number.value, timestampMs, found: found.value });
-  const { moves, refusal } = to === undefined ? { moves: [] } : planMoves(chosen, to);
+  const to = targetOf(kind.value, number.value, time.value);
+  const origins = chosen.map((one) => {
+    return { topic: one.topic, partition: one.partition, from: one.offset ?? undefined };
+  });
+  const down = chosen.filter(({ highWatermark }) => highWatermark === null).map(nameOf);
+  const { value: plan, error } = usePreview(
+    to && down.length === 0
+      ? (broker) => planOffsets(broker, origins, to, allowsGaps.value)
+      : undefined,
+    [to, origins, allowsGaps.value, chosen.map(({ logStartOffset }) => logStartOffset)],
+    true,
+  );
+  const moves = plan?.steps ?? [];
+  const refusal =
+    down.length > 0
+      ? `No offset can be moved while a chosen partition is unavailable: ${showPartitions(down)}.`
+      : (plan?.refusal ?? error?.message);
   const apply = async (): Promise<void> => {
     outcome.value = undefined;
+    isBusy.value = true;
     try {
       await commit(group.groupId, moves);
+      kind.value = '';
       outcome.value = {
         text: `Moved ${countOf(moves.length, 'partition')}. The group will resume from the new offsets.`,
         isError: false,
       };
-    } catch (error) {
-      outcome.value = { text: (error as Error).message, isError: true };
+    } catch (failure) {
+      outcome.value = { text: (failure as Error).message, isError: true };
     }
+    isBusy.value = false;
   };
   return (
     <div class="move-offsets">
-      <div class="fields">
+      <div class="fields" onInput={() => (outcome.value = undefined)}>
         <label>
           Resume from
           <select
@@ -118,7 +134,7 @@ function MoveForm({ group }: { readonly group: GroupView }) {
               type="number"
               min={0}
               value={number.value}
-              onInput={({ currentTarget }) => (number.value = wholeNumber(currentTarget.value))}
+              onInput={({ currentTarget }) => (number.value = currentTarget.value)}
             />
           </label>
         )}
@@ -127,8 +143,8 @@ function MoveForm({ group }: { readonly group: GroupView }) {
             Time
             <input
               type="datetime-local"
-              value={time.value}
-              onInput={({ currentTarget }) => (time.value = currentTarget.value || time.value)}
+              defaultValue={time.value}
+              onInput={({ currentTarget }) => (time.value = currentTarget.value)}
             />
           </label>
         )}
@@ -179,32 +195,44 @@ function MoveForm({ group }: { readonly group: GroupView }) {
           </label>
         )}
       </div>
-      {refusal !== undefined && (
-        <p class="failure" role="alert">
-          {refusal}
-        </p>
+      {to && <Refusal text={refusal} />}
+      {to && (allowsGaps.value || error?.errorName === 'OFFSET_OUT_OF_RANGE') && (
+        <label class="check">
+          <input
+            type="checkbox"
+            checked={allowsGaps.value}
+            onChange={({ currentTarget }) => (allowsGaps.value = currentTarget.checked)}
+          />
+          Where records were deleted, resume from the first one that is left
+        </label>
       )}
-      {to !== undefined && refusal === undefined && (
-        <>
-          <Table label="Preview" rows={moves} columns={COLUMNS} keyOf={nameOf} />
-          <p class="quiet">Nothing has changed yet: this is a preview.</p>
-        </>
-      )}
+      {to &&
+        refusal === undefined &&
+        (plan ? (
+          <>
+            <Table label="Preview" rows={moves} columns={COLUMNS} keyOf={nameOf} />
+            {!outcome.value && <p class="quiet">Nothing has changed yet: this is a preview.</p>}
+          </>
+        ) : (
+          <Loading />
+        ))}
       {canWrite.value || connection.value === undefined ? (
         <Button
           kind="main"
-          isDisabled={moves.length === 0}
+          isDisabled={moves.length === 0 || isBusy.value}
           whyNot={blockedReason('read', `group ${shellWord(group.groupId)}`, group.allowed)}
           onClick={() => void apply()}
         >
-          Move {countOf(moves.length, 'offset')}
+          Move {moves.length === 0 ? 'offsets' : countOf(moves.length, 'offset')}
           {consequenceOf(moves)}
         </Button>
       ) : (
         to !== undefined && (
           <p>
             This console is read-only. Use a terminal instead:{' '}
-            <Command line={seekCommand(group.groupId, to, topicPartitionOf(place))} />
+            <Command
+              line={seekCommand(group.groupId, to, topicPartitionOf(place), allowsGaps.value)}
+            />
           </p>
         )
       )}
@@ -220,12 +248,6 @@ function MoveForm({ group }: { readonly group: GroupView }) {
   );
 }
 
-interface Inputs {
-  readonly count: number;
-  readonly timestampMs: number;
-  readonly found: ReadonlyMap<string, number | null>;
-}
-
 function topicPartitionOf({
   topic,
   partition,
@@ -238,8 +260,8 @@ function topicPartitionOf({
 }
 
 /** Summarizes the effect over all partitions, for the button's label. */
-function consequenceOf(moves: readonly Move[]): string {
-  const sum = (distance: (move: Move) => number): number =>
+function consequenceOf(moves: readonly SeekStep[]): string {
+  const sum = (distance: (move: SeekStep) => number): number =>
     moves.reduce((total, move) => total + Math.max(0, distance(move)), 0);
   const again = sum(({ from, to }) => (from ?? to) - to);
   const skipped = sum(({ from, to }) => to - (from ?? to));
@@ -249,52 +271,20 @@ function consequenceOf(moves: readonly Move[]): string {
   ].join('');
 }
 
-function targetOf(
-  kind: Kind | '',
-  { count: records, timestampMs, found }: Inputs,
-): MoveTo | undefined {
-  if (kind === '') return undefined;
-  if (kind === 'time') return { kind, timestampMs, found };
-  return kind === 'last' || kind === 'offset' ? { kind, count: records } : { kind };
-}
-
-/**
- * Looks up the offsets for a timestamp from the leaders, whenever the timestamp or the partitions
- * change.
- */
-function useOffsetsAt(
-  partitions: readonly PartitionRow[],
-  timestampMs: number | undefined,
-): Signal<ReadonlyMap<string, number | null>> {
-  const found = useSignal<ReadonlyMap<string, number | null>>(new Map());
-  const names = partitions.map(nameOf).join(' ');
-  useEffect(() => {
-    const broker = connection.peek();
-    if (timestampMs === undefined || Number.isNaN(timestampMs) || broker === undefined) return;
-    let isWanted = true;
-    const at = { kind: 'timestamp', timestampMs } as const;
-    const asked = partitions.map(async ({ topic, partition }) => {
-      const { offset } = await broker.listOffsets({ topic, partition, at });
-      return [nameOf({ topic, partition }), offset ?? null] as const;
-    });
-    void Promise.allSettled(asked).then((answers) => {
-      if (!isWanted) return;
-      found.value = new Map(
-        answers.flatMap((one) => (one.status === 'fulfilled' ? [one.value] : [])),
-      );
-    });
-    return () => void (isWanted = false);
-  }, [names, timestampMs]);
-  return found;
+/** Undefined while the form is incomplete. */
+function targetOf(kind: Kind | '', number: string, time: string): SeekTarget | undefined {
+  const texts = { offset: number, last: `-${number}`, time, start: kind, end: kind, '': '' };
+  const position = parsePosition(texts[kind], Date.now());
+  return position?.kind === kind ? position : undefined;
 }
 
 /**
  * Commits as an administrator. The coordinator rejects the commit if a member has joined in the
- * meantime.
+ * meantime, or if an offset is no longer the one in the preview.
  */
-async function commit(groupId: string, moves: readonly Move[]): Promise<void> {
-  const offsets = moves.map(({ topic, partition, to }) => {
-    return { topic, partition, offset: to, metadata: '' };
+async function commit(groupId: string, moves: readonly SeekStep[]): Promise<void> {
+  const offsets = moves.map(({ topic, partition, from = -1, to }) => {
+    return { topic, partition, offset: to, metadata: '', replaces: from };
   });
   const { partitions } = await write((broker) =>
     broker.group<'commit-offsets'>({
@@ -305,15 +295,13 @@ async function commit(groupId: string, moves: readonly Move[]): Promise<void> {
       offsets,
     }),
   );
-  const refused = partitions.find(({ error }) => error !== undefined);
-  if (refused?.error === undefined) return;
-  const { message } = itemError(refused.error, 'read', refused.topic);
-  throw new Error(`${nameOf(refused)} was not moved: ${message}`);
-}
-
-function wholeNumber(text: string): number {
-  const value = Math.floor(Number(text));
-  return Number.isSafeInteger(value) && value >= 0 ? value : 0;
+  const refused = partitions.filter(({ error }) => error !== undefined);
+  const [first] = refused;
+  if (first === undefined) return;
+  const { message } = itemError(first.error!, 'read', first.topic);
+  throw new Error(
+    `Moved ${count(moves.length - refused.length)} of ${countOf(moves.length, 'partition')}. ${nameOf(first)} was not moved: ${message}`,
+  );
 }
 
 /** Formats a time for a `datetime-local` input. */

@@ -1,6 +1,5 @@
 import type { ComponentChild } from 'preact';
 import { countOf } from '../../base/format-units.ts';
-import { forThisCluster } from '../command-line.ts';
 import { Command } from '../components/copyable-cli-command.tsx';
 import { UserText } from '../components/untrusted-text.tsx';
 import { link } from '../broker-client/broker-connection.ts';
@@ -83,7 +82,7 @@ function Reason({
   return (
     <li>
       <span>{reason}</span>
-      {command ? <Command line={forThisCluster(command, location)} /> : null}
+      {command ? <Command line={command} /> : null}
     </li>
   );
 }
@@ -119,7 +118,7 @@ function WarningRow({ warning: { text, page, command } }: { readonly warning: Wa
       <span>
         <UserText text={text} />
       </span>
-      {command ? <Command line={forThisCluster(command, location)} /> : null}
+      {command ? <Command line={command} /> : null}
       {page && <a href={`#/${page.map(encodeURIComponent).join('/')}`}>Details</a>}
     </li>
   );

@@ -1,4 +1,5 @@
 /** `#/groups/ID`: a group's dead letters, diagnosis, assignments, lag and history. */
+import { useSignal } from '@preact/signals';
 import { showAssignment, type MemberProgress } from '../../api/views/group-rebalance-progress.ts';
 import { Badge, type Tone } from '../components/badge.tsx';
 import { Facts } from '../components/definition-list.tsx';
@@ -22,6 +23,7 @@ import { Timeline } from '../groups/event-history.tsx';
 import { useView } from '../broker-client/use-api-subscription.ts';
 import { count } from '../format-values.ts';
 import { withDeadLetters } from '../../api/views/dead-letter-count.ts';
+import { DeadLetterDialog, type LetterChoice } from '../groups/dead-letter-dialog.tsx';
 import { DeadLetters } from '../groups/dead-letters.tsx';
 import { useGroupLetters, type GroupLetters } from '../groups/use-group-letters.ts';
 
@@ -94,7 +96,15 @@ export function Group({ groupId }: { readonly groupId: string }) {
   const letters = useGroupLetters(groupId, isMissing ? 'missing' : view.value.value);
   const counts = letters?.count ? [letters.count] : [];
   const hasLetters = (letters?.count?.count ?? 0) > 0;
-  const lettersSection = <LettersSection group={view.value.value} letters={letters} />;
+  // The section moves while a retry runs, so it cannot hold the dialog.
+  const chosen = useSignal<LetterChoice | undefined>(undefined);
+  const lettersSection = (
+    <LettersSection
+      group={view.value.value}
+      letters={letters}
+      choose={(choice) => (chosen.value = choice)}
+    />
+  );
   return (
     <>
       <div>
@@ -130,6 +140,15 @@ export function Group({ groupId }: { readonly groupId: string }) {
         <h2>History</h2>
         <Timeline groupId={groupId} />
       </section>
+      {chosen.value && (
+        <DeadLetterDialog
+          {...chosen.value}
+          onClose={() => {
+            chosen.value = undefined;
+            letters?.refresh();
+          }}
+        />
+      )}
     </>
   );
 }
@@ -137,9 +156,11 @@ export function Group({ groupId }: { readonly groupId: string }) {
 function LettersSection({
   group,
   letters,
+  choose,
 }: {
   readonly group: GroupView | undefined;
   readonly letters: GroupLetters | undefined;
+  readonly choose: (choice: LetterChoice) => void;
 }) {
   // Most consumer groups have no dead-letter topic, so their section appears only once it is read.
   if (group?.type !== 'share' && letters?.count === undefined) return null;
@@ -147,7 +168,7 @@ function LettersSection({
     <section>
       <h2>Dead letters</h2>
       {letters ? (
-        <DeadLetters key={letters.queue.groupId} {...letters} />
+        <DeadLetters key={letters.queue.groupId} {...letters} choose={choose} />
       ) : (
         <p class="quiet">
           {group?.rules

@@ -142,7 +142,7 @@ const COLUMNS: readonly Column<Line>[] = [
     cell: (topic) => (
       <>
         <Health {...topic} />
-        {!topic.isInternal && !topic.isProtected && <DeleteFromList {...topic} />}
+        {!topic.isInternal && !topic.isProtected && <DeleteFromList name={topic.name} />}
       </>
     ),
     weight: 1.3,

@@ -3,7 +3,7 @@ import { useSignal } from '@preact/signals';
 import '../access/access.css';
 import { passwordBlocker } from '../access/derive-scram-credentials.ts';
 import { Limits } from '../access/quotas-table.tsx';
-import { nameOf, personOf, userOf, type Known, type Person } from '../access/users.ts';
+import { nameOf, personOf, userOf, type Person } from '../access/users.ts';
 import { ChangeRule, NewRule } from '../access/acl-rule-dialogs.tsx';
 import { keyOf, operationsText, rulesOf, targetText, type Rule } from '../access/rules.ts';
 import { useAccess } from '../access/use-access.ts';
@@ -18,7 +18,7 @@ import { useRights } from '../broker-client/cluster-permissions.ts';
 import { WILDCARD } from '../../model/acl.ts';
 
 export function User({ principal }: { readonly principal: string }) {
-  const { known, errors } = useAccess();
+  const { known, users, errors } = useAccess();
   const rights = useRights()?.cluster;
   const [error] = errors;
   return (
@@ -34,7 +34,11 @@ export function User({ principal }: { readonly principal: string }) {
         <Loading />
       ) : (
         errors.length < 3 && (
-          <Details person={personOf(principal, known)} known={known} rights={rights} />
+          <Details
+            person={personOf(principal, known)}
+            hasUsers={users !== undefined}
+            rights={rights}
+          />
         )
       )}
     </>
@@ -43,10 +47,12 @@ export function User({ principal }: { readonly principal: string }) {
 
 function Details({
   person,
+  hasUsers,
   rights,
 }: {
   readonly person: Person;
-  readonly known: Known;
+  /** False if the users could not be listed, so that the password is unknown. */
+  readonly hasUsers: boolean;
   readonly rights: readonly string[] | undefined;
 }) {
   const { principal, quotas } = person;
@@ -55,7 +61,7 @@ function Details({
   return (
     <>
       <Trusted principal={principal} />
-      <Password person={person} mayNot={mayNot} />
+      {hasUsers && <Password person={person} mayNot={mayNot} />}
       <Permissions person={person} mayNot={mayNot} />
       {user !== undefined && (
         <section>
@@ -80,7 +86,7 @@ function Password({ person, mayNot }: PartProps) {
   const open = useSignal<'password' | 'remove' | undefined>(undefined);
   const onClose = (): void => void (open.value = undefined);
   const user = userOf(person.principal);
-  if (user === undefined) return null;
+  if (user === undefined && person.mechanisms.length === 0 && !open.value) return null;
   return (
     <section>
       <h2>Password</h2>
@@ -90,15 +96,19 @@ function Password({ person, mayNot }: PartProps) {
         </p>
       ) : (
         <div class="topic-actions">
-          <Button whyNot={mayNot ?? passwordBlocker()} onClick={() => (open.value = 'password')}>
-            New password
-          </Button>
+          {user === undefined ? (
+            <p>A user named * has a password.</p>
+          ) : (
+            <Button whyNot={mayNot ?? passwordBlocker()} onClick={() => (open.value = 'password')}>
+              New password
+            </Button>
+          )}
           <Button whyNot={mayNot} onClick={() => (open.value = 'remove')}>
             Remove the user
           </Button>
         </div>
       )}
-      {open.value === 'password' && <NewPassword user={user} onClose={onClose} />}
+      {open.value === 'password' && <NewPassword user={user!} onClose={onClose} />}
       {open.value === 'remove' && <RemoveUser person={person} onClose={onClose} />}
     </section>
   );

@@ -2,26 +2,28 @@ import { useSignal } from '@preact/signals';
 import { countOf } from '../../base/format-units.ts';
 import { FormDialog } from '../components/form-dialog.tsx';
 import { write } from '../broker-client/send-mutating-request.ts';
+import type { TopicView } from './response-types.ts';
 
 export function AddPartitions({
-  topic,
-  partitionCount,
+  topic: { name, topicId, partitions },
   onClose,
 }: {
-  readonly topic: string;
-  readonly partitionCount: number;
+  readonly topic: TopicView;
   readonly onClose: () => void;
 }) {
+  const partitionCount = partitions.length;
   const wanted = useSignal(String(partitionCount + 1));
   const more = Number(wanted.value) - partitionCount;
   const isPossible = Number.isSafeInteger(more) && more > 0;
   return (
     <FormDialog
-      title={`Add partitions to ${topic}`}
+      title={`Add partitions to ${name}`}
       action={isPossible ? `Add ${countOf(more, 'partition')}` : 'Add'}
       isIncomplete={!isPossible}
       onClose={onClose}
-      submit={() => write((broker) => broker.addPartitions(topic, partitionCount + more))}
+      submit={() =>
+        write((broker) => broker.addPartitions(name, partitionCount + more, { topicId }))
+      }
     >
       <label>
         Total partitions

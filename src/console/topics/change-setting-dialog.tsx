@@ -1,22 +1,30 @@
 import { useSignal } from '@preact/signals';
+import { useRef } from 'preact/hooks';
+import {
+  cleanupConfigsIn,
+  describeLoss,
+  isAboutCleanup,
+  UNKNOWN_LOSS,
+} from '../../api/config-loss.ts';
+import { protectionIn } from '../../model/protection.ts';
 import { Button } from '../components/button.tsx';
-import { Dialog } from '../components/dialog.tsx';
+import { FormDialog } from '../components/form-dialog.tsx';
+import { Loading } from '../components/states.tsx';
 import { blockedReason } from '../broker-client/permission-denied-reasons.ts';
 import { write } from '../broker-client/send-mutating-request.ts';
+import { usePreview } from '../broker-client/use-preview.ts';
+import { plainConfigs } from './create-topic-request.ts';
+import { Losses, useCurrentTopic } from './data-loss-warning.tsx';
 import { settingText } from './format-setting-value.ts';
+import type { TopicView } from './response-types.ts';
 
-export interface ChangeSettingProps {
-  readonly topic: string;
+interface ChangeSettingProps {
+  readonly topic: TopicView;
   readonly name: string;
   readonly value: string;
   /** The value that applies if the topic does not set one. */
   readonly inherited: string;
   readonly isOwn: boolean;
-  /**
-   * The operations that the user is authorized to perform on the topic. Changing a setting requires
-   * `alter-configs`.
-   */
-  readonly allowed: readonly string[];
 }
 
 export function ChangeSetting(props: ChangeSettingProps) {
@@ -26,7 +34,7 @@ export function ChangeSetting(props: ChangeSettingProps) {
       <Button
         kind="link"
         label={`Change ${props.name}`}
-        whyNot={blockedReason('alter-configs', `topic ${props.topic}`, props.allowed)}
+        whyNot={blockedReason('alter-configs', `topic ${props.topic.name}`, props.topic.allowed)}
         onClick={() => (isOpen.value = true)}
       >
         Change
@@ -38,67 +46,100 @@ export function ChangeSetting(props: ChangeSettingProps) {
 
 function ChangeDialog(props: ChangeSettingProps & { readonly onClose: () => void }) {
   const { topic, name, value, inherited, isOwn, onClose } = props;
+  const { topicId } = useRef(topic).current;
   const text = useSignal(value);
-  const error = useSignal<string | undefined>(undefined);
-  const isBusy = useSignal(false);
-  const change = async (next: string | null): Promise<void> => {
-    isBusy.value = true;
-    error.value = undefined;
-    try {
-      await write((broker) => broker.alterTopicConfig(topic, { [name]: next }));
-      onClose();
-    } catch (failure) {
-      error.value = (failure as Error).message;
-      isBusy.value = false;
-    }
-  };
-  const next = text.value.trim();
+  const isReset = useSignal(false);
+  const current = useCurrentTopic(topic.name);
+  let next = '';
+  let fault: string | undefined;
+  try {
+    next = isReset.value ? inherited : plainConfigs({ [name]: text.value.trim() })[name]!;
+  } catch (error) {
+    fault = (error as Error).message;
+  }
+  const isChange = isReset.value || (next !== '' && next !== value);
+  const before = isAboutCleanup(name) ? cleanupConfigsIn(topic.configs!) : { [name]: value };
+  const sizes = sizesOf(topic);
+  // New records do not outdate the preview, or a busy topic could never be changed.
+  const latest = useRef(sizes);
+  latest.current = sizes;
+  // The broker refuses every change that would make a protected topic lose records.
+  const mayLose = isChange && isAboutCleanup(name) && protectionIn(topic.configs) !== 'topic';
+  const preview = usePreview(
+    mayLose
+      ? async (broker) => {
+          const change = {
+            topic: topic.name,
+            before,
+            changes: { [name]: next },
+            nowMs: Date.now(),
+          };
+          const found = describeLoss(broker, { ...change, sizes: latest.current });
+          return { loss: await found.catch(() => UNKNOWN_LOSS) };
+        }
+      : undefined,
+    [next, before, sizes?.some(({ startOffset, endOffset }) => endOffset > startOffset)],
+    true,
+  ).value;
+  const loss = preview?.loss;
+  const isLoading = mayLose && !(preview && (loss === undefined || current.isKnown));
+  const changes = { [name]: isReset.value ? null : next };
   return (
-    <Dialog title={`Change ${name}`} onClose={onClose}>
-      <h2>
-        <code>{name}</code> of {topic}
-      </h2>
-      <form
-        class="form"
-        onSubmit={(event) => {
-          event.preventDefault();
-          void change(next);
-        }}
-      >
-        <label>
-          New value
+    <FormDialog
+      title={`Change ${name} of ${topic.name}`}
+      action={loss ? 'Change and delete records' : 'Change'}
+      kind={loss ? 'danger' : 'main'}
+      isIncomplete={!isChange || isLoading}
+      refusal={fault ?? current.refusal}
+      onClose={onClose}
+      submit={() =>
+        write((broker) =>
+          broker.alterTopicConfig(topic.name, changes, { topicId, configs: before }),
+        )
+      }
+    >
+      <label>
+        New value
+        <input
+          value={text.value}
+          disabled={isReset.value}
+          autofocus
+          autocomplete="off"
+          spellcheck={false}
+          onInput={({ currentTarget }) => (text.value = currentTarget.value)}
+        />
+      </label>
+      {isOwn && (
+        <label class="check">
           <input
-            value={text.value}
-            autocomplete="off"
-            spellcheck={false}
-            onInput={({ currentTarget }) => (text.value = currentTarget.value)}
+            type="checkbox"
+            onChange={({ currentTarget }) => (isReset.value = currentTarget.checked)}
           />
+          Reset to the default, {settingText(name, inherited)}
         </label>
-        <p class="old-and-new" role="status">
-          {settingText(name, value)} <span aria-label="becomes">→</span>{' '}
-          <strong>{next === '' ? '…' : settingText(name, next)}</strong>
-        </p>
-        {error.value !== undefined && (
-          <p class="failure" role="alert">
-            {error.value}
-          </p>
-        )}
-        <div class="form-end">
-          <Button
-            type="submit"
-            kind="main"
-            isDisabled={isBusy.value || next === value || next === ''}
-          >
-            Change
-          </Button>
-          {isOwn && (
-            <Button isDisabled={isBusy.value} onClick={() => void change(null)}>
-              Reset to {settingText(name, inherited)}
-            </Button>
-          )}
-          <Button onClick={onClose}>Cancel</Button>
-        </div>
-      </form>
-    </Dialog>
+      )}
+      <p class="old-and-new" role="status">
+        {settingText(name, value)} <span aria-label="becomes">→</span>{' '}
+        <strong>{next === '' ? '…' : settingText(name, next)}</strong>
+      </p>
+      {isLoading ? (
+        <Loading />
+      ) : (
+        loss && (
+          <Losses name={topic.name}>
+            This <strong>{loss}</strong>
+          </Losses>
+        )
+      )}
+    </FormDialog>
   );
+}
+
+function sizesOf({ partitions }: TopicView) {
+  const sizes = partitions.flatMap(({ partition, startOffset, endOffset, sizeBytes }) =>
+    startOffset === null || endOffset === null || sizeBytes === null
+      ? []
+      : { partition, startOffset, endOffset, sizeBytes },
+  );
+  return sizes.length < partitions.length ? undefined : sizes;
 }

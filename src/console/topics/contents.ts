@@ -1,7 +1,7 @@
 import { countOf } from '../../base/format-units.ts';
 import type { PartitionView, TopicView } from './response-types.ts';
 
-export interface Contents {
+interface Contents {
   readonly name: string;
   /** The number of records, or null if any partition's count is unknown. */
   readonly records: number | null;

@@ -1,4 +1,5 @@
 /** Builds a create-topic request from the form. */
+import { withoutUnits } from '../../model/config-units.ts';
 import type { CreateTopicRequest } from '../../model/topic-admin-types.ts';
 
 const SELECTED = ['retention.ms', 'cleanup.policy'];
@@ -8,13 +9,20 @@ export function topicFrom(text: (field: string) => string): CreateTopicRequest {
   const number = (field: string): Record<string, number> =>
     text(field) === '' ? {} : { [field]: Number(text(field)) };
   const selected = SELECTED.flatMap((name) => (text(name) === '' ? [] : [[name, text(name)]]));
-  const configs = { ...Object.fromEntries(selected), ...settingsIn(text('configs')) };
+  const configs = { ...Object.fromEntries(selected), ...plainConfigs(settingsIn(text('configs'))) };
   return {
     name: text('name').trim(),
     ...number('partitionCount'),
     ...number('replicationFactor'),
     ...(Object.keys(configs).length === 0 ? {} : { configs }),
   };
+}
+
+/** Converts values such as `14 days`. Throws an Error with a message for the user. */
+export function plainConfigs(configs: Readonly<Record<string, string>>): Record<string, string> {
+  return withoutUnits(configs, (problem, next) => {
+    throw new Error(`${problem} Next: ${next}`);
+  });
 }
 
 /** Parses one `name = value` per line. */

@@ -1,9 +1,10 @@
+import { showPartitions } from '../../api/views/group-diagnostic-finding.ts';
 import { countOf } from '../../base/format-units.ts';
 import { uuidToBytes } from '../../base/kafka-uuid-base64url.ts';
 import { FormDialog } from '../components/form-dialog.tsx';
 import { administer } from '../broker-client/call-admin-operation.ts';
 import { contentsOf, messagesIn } from './contents.ts';
-import { Losses } from './data-loss-warning.tsx';
+import { AllRecords, useCurrentTopic } from './data-loss-warning.tsx';
 import type { TopicView } from './response-types.ts';
 
 /**
@@ -19,7 +20,10 @@ export function EmptyTopic({
 }) {
   const { name, partitions } = topic;
   const contents = contentsOf(topic);
-  const unknown = partitions.filter(({ endOffset }) => endOffset === null).length;
+  const { isKnown, refusal } = useCurrentTopic(name);
+  const down = partitions.flatMap(({ partition, endOffset }) =>
+    endOffset === null ? `${name}/${partition}` : [],
+  );
   const empty = async (): Promise<void> => {
     const full = partitions.flatMap(({ partition, startOffset, endOffset }) =>
       endOffset === null || endOffset === startOffset ? [] : { partition, beforeOffset: endOffset },
@@ -37,19 +41,19 @@ export function EmptyTopic({
   return (
     <FormDialog
       title={`Delete all records of ${name}?`}
-      action={contents.records === 0 ? 'Delete' : `Delete ${messagesIn(contents)}`}
+      action={contents.records ? `Delete ${messagesIn(contents)}` : 'Delete'}
       kind="danger"
-      isIncomplete={contents.records === 0}
+      isIncomplete={!isKnown || contents.records === 0}
+      refusal={
+        down.length > 0
+          ? `The topic cannot be emptied while a partition is unavailable: ${showPartitions(down)}.`
+          : refusal
+      }
       onClose={onClose}
       submit={empty}
     >
       <p>The topic, its settings and its offsets are kept. This deletes:</p>
-      <Losses {...contents} />
-      {unknown > 0 && (
-        <p>
-          {countOf(unknown, 'partition has', 'partitions have')} no leader, and will not be emptied.
-        </p>
-      )}
+      <AllRecords topic={topic} />
     </FormDialog>
   );
 }

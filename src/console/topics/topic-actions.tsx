@@ -1,19 +1,25 @@
 /** The actions that apply to a whole topic. */
 import { useSignal } from '@preact/signals';
-import { liftCommand, protectionIn } from '../../model/protection.ts';
+import {
+  DELETE_ENABLE,
+  liftCommand,
+  protectCommand,
+  protectionIn,
+} from '../../model/protection.ts';
+import { FormDialog } from '../components/form-dialog.tsx';
+import { write } from '../broker-client/send-mutating-request.ts';
 import { Menu } from '../components/menu.tsx';
 import { blockedReason, type BlockedReason } from '../broker-client/permission-denied-reasons.ts';
 import { AddPartitions } from './add-partitions.tsx';
-import { contentsOf } from './contents.ts';
 import { DeleteTopic } from './delete-topic.tsx';
 import { EmptyTopic } from './empty-topic.tsx';
 import type { TopicView } from './response-types.ts';
 
-type Action = 'add-partitions' | 'empty' | 'delete';
+type Action = 'add-partitions' | 'protect' | 'lift' | 'empty' | 'delete';
 
 export function TopicActions({ topic }: { readonly topic: TopicView }) {
   const open = useSignal<Action | undefined>(undefined);
-  const { name, partitions, allowed } = topic;
+  const { name, allowed } = topic;
   const whyBlocked = (operation: string) => blockedReason(operation, `topic ${name}`, allowed);
   const protection = protectionIn(topic.configs);
   const ifProtected: BlockedReason | undefined = protection && {
@@ -32,6 +38,16 @@ export function TopicActions({ topic }: { readonly topic: TopicView }) {
             onSelect: () => (open.value = 'add-partitions'),
           },
           {
+            label: protection === 'topic' ? 'Lift the protection' : 'Protect topic',
+            whyNot: blockedReason(
+              'alter-configs',
+              `topic ${name}`,
+              allowed,
+              (protection === 'topic' ? liftCommand : protectCommand)(name),
+            ),
+            onSelect: () => (open.value = protection === 'topic' ? 'lift' : 'protect'),
+          },
+          {
             label: 'Empty topic',
             isDestructive: true,
             whyNot:
@@ -47,14 +63,40 @@ export function TopicActions({ topic }: { readonly topic: TopicView }) {
           },
         ]}
       />
-      {open.value === 'add-partitions' && (
-        <AddPartitions topic={name} partitionCount={partitions.length} onClose={onClose} />
+      {open.value === 'add-partitions' && <AddPartitions topic={topic} onClose={onClose} />}
+      {(open.value === 'protect' || open.value === 'lift') && (
+        <Protection topic={topic} isLifted={open.value === 'lift'} onClose={onClose} />
       )}
       {open.value === 'empty' && <EmptyTopic topic={topic} onClose={onClose} />}
-      {open.value === 'delete' && (
-        <DeleteTopic {...contentsOf(topic)} onClose={onClose} next="/topics" />
-      )}
+      {open.value === 'delete' && <DeleteTopic name={name} onClose={onClose} next="/topics" />}
     </div>
+  );
+}
+
+function Protection({
+  topic: { name, topicId },
+  isLifted,
+  onClose,
+}: {
+  readonly topic: TopicView;
+  readonly isLifted: boolean;
+  readonly onClose: () => void;
+}) {
+  const changes = { [DELETE_ENABLE]: String(isLifted) };
+  return (
+    <FormDialog
+      title={isLifted ? `Lift the protection of ${name}?` : `Protect ${name}?`}
+      action={isLifted ? 'Lift the protection' : 'Protect'}
+      kind={isLifted ? 'danger' : 'main'}
+      onClose={onClose}
+      submit={() => write((broker) => broker.alterTopicConfig(name, changes, { topicId }))}
+    >
+      <p>
+        This sets <code>{DELETE_ENABLE}</code> to {String(isLifted)}. The topic can then{' '}
+        {isLifted ? '' : 'no longer '}
+        be deleted, emptied or set to keep fewer records.
+      </p>
+    </FormDialog>
   );
 }
 

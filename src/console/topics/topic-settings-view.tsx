@@ -8,23 +8,17 @@ import type { TopicView } from './response-types.ts';
 type Setting = NonNullable<TopicView['configs']>[number];
 
 export function Settings({ topic }: { readonly topic: TopicView }) {
-  const { configs, configsRefusal, allowed } = topic;
+  const { configs, configsRefusal } = topic;
   if (configs === null) {
     const message = configsRefusal ?? 'The settings are not known.';
     return <Failure error={{ name: 'TOPIC_AUTHORIZATION_FAILED', message }} />;
   }
   return (
     <>
-      <SettingList
-        {...{ topic: topic.name, allowed }}
-        settings={configs.filter(({ hasEffect }) => hasEffect)}
-      />
+      <SettingList topic={topic} settings={configs.filter(({ hasEffect }) => hasEffect)} />
       <details class="other-settings">
         <summary>Kafka settings that have no effect here</summary>
-        <SettingList
-          {...{ topic: topic.name, allowed }}
-          settings={configs.filter(({ hasEffect }) => !hasEffect)}
-        />
+        <SettingList topic={topic} settings={configs.filter(({ hasEffect }) => !hasEffect)} />
       </details>
     </>
   );
@@ -38,11 +32,9 @@ const ORIGINS = {
 
 function SettingList({
   topic,
-  allowed,
   settings,
 }: {
-  readonly topic: string;
-  readonly allowed: readonly string[];
+  readonly topic: TopicView;
   readonly settings: readonly Setting[];
 }) {
   return (
@@ -53,7 +45,7 @@ function SettingList({
             <code>{setting.name}</code>
           </dt>
           <dd>
-            <SettingValue {...{ topic, allowed, setting }} />
+            <SettingValue {...{ topic, setting }} />
             <p class="quiet">
               <Explanation text={setting.documentation} />
             </p>
@@ -66,11 +58,9 @@ function SettingList({
 
 function SettingValue({
   topic,
-  allowed,
   setting,
 }: {
-  readonly topic: string;
-  readonly allowed: readonly string[];
+  readonly topic: TopicView;
   readonly setting: Setting;
 }) {
   const { name, value, source, synonyms } = setting;
@@ -86,7 +76,7 @@ function SettingValue({
       )}
       {setting.hasEffect && (
         <ChangeSetting
-          {...{ topic, allowed, name, value }}
+          {...{ topic, name, value }}
           inherited={inherited?.value ?? value}
           isOwn={source === 'topic'}
         />

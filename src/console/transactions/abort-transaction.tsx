@@ -11,13 +11,14 @@ import type { TransactionRow } from './response-types.ts';
  * Renders nothing if the transaction's outcome is already decided or its coordinator is unknown.
  */
 export function AbortButton({
-  row: { state, transactionalId, producerId, mayAbort },
+  row: { state, transactionalId, producerId, startedMs, mayAbort },
   onClick,
 }: {
   readonly row: TransactionRow;
   readonly onClick: () => void;
 }) {
-  if (state !== 'Ongoing' && state !== 'Hanging') return null;
+  const isOpen = state === 'Ongoing' && startedMs !== undefined;
+  if (!isOpen && state !== 'Hanging') return null;
   const [operation, target] =
     transactionalId === null
       ? ['alter', 'cluster']
@@ -61,7 +62,11 @@ export function AbortTransaction({
   );
 }
 
-async function abort({ transactionalId, holds: [first] }: TransactionRow): Promise<void> {
+async function abort({
+  transactionalId,
+  startedMs,
+  holds: [first],
+}: TransactionRow): Promise<void> {
   if (transactionalId === null) {
     const { topic, partition, producerId, producerEpoch } = first!;
     const place = { topic, partition, producerId, producerEpoch };
@@ -69,7 +74,7 @@ async function abort({ transactionalId, holds: [first] }: TransactionRow): Promi
     return;
   }
   const { wasOpen } = await write((broker) =>
-    broker.transaction({ kind: 'terminate', transactionalId }),
+    broker.transaction({ kind: 'terminate', transactionalId, startedMs: startedMs! }),
   );
   if (!wasOpen) throw new Error('The transaction has already ended, so nothing was aborted.');
 }

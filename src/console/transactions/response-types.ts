@@ -5,7 +5,10 @@ import type { TransactionView, TransactionAdvice } from '../../api/views/transac
 export interface TransactionRow
   extends
     TransactionAdvice,
-    Pick<TransactionView, 'state' | 'producerId' | 'partitions' | 'holds' | 'isOverdue'> {
+    Pick<
+      TransactionView,
+      'state' | 'startedMs' | 'producerId' | 'partitions' | 'holds' | 'isOverdue'
+    > {
   readonly transactionalId: string | null;
   readonly openMs: number | null;
   readonly timeoutMs: number | null;

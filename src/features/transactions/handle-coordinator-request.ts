@@ -98,7 +98,7 @@ export async function handleRequest(
     }
     case 'terminate': {
       const wasOpen = await activeCoordinator.decide(id, (state, context) =>
-        terminate(state, context, request.topicId),
+        terminate(state, context, request),
       );
       await waitForMarkers();
       return { kind: 'terminate', wasOpen };

@@ -232,12 +232,15 @@ async function aboutTopics(
         createTopic: responses.createdTopicToWire(created),
       });
     }
-    case 'deleteTopic':
-      await change(() => broker.deleteTopic(frame.deleteTopic!.name ?? ''), context);
+    case 'deleteTopic': {
+      const { name, topicId } = frame.deleteTopic!;
+      await change(() => broker.deleteTopic(name ?? '', topicId || undefined), context);
       return encodeResponse(frame.correlationId, { deleteTopic: {} });
+    }
     case 'addPartitions': {
       const { name, count } = requests.addPartitionsRequestFromWire(frame.addPartitions!);
-      await change(() => broker.addPartitions(name, count), context);
+      const topicId = frame.addPartitions!.topicId || undefined;
+      await change(() => broker.addPartitions(name, count, { topicId }), context);
       return encodeResponse(frame.correlationId, { addPartitions: {} });
     }
     case 'describeTopicConfig': {
@@ -251,7 +254,9 @@ async function aboutTopics(
     }
     case 'alterTopicConfig': {
       const { name, changes } = requests.alterTopicConfigRequestFromWire(frame.alterTopicConfig!);
-      await change(() => broker.alterTopicConfig(name, changes), context);
+      const { topicId, configs } = frame.alterTopicConfig!;
+      const expected = topicId ? { topicId, configs: configs ?? {} } : undefined;
+      await change(() => broker.alterTopicConfig(name, changes, expected), context);
       return encodeResponse(frame.correlationId, { alterTopicConfig: {} });
     }
     default:

@@ -22,13 +22,18 @@ describe.runIf(spawnSync('script', ['-qec', 'true', '/dev/null']).status === 0)(
       return stdout.toString();
     }
 
-    async function type(line: string, answer: string): Promise<{ code: number; screen: string }> {
+    async function type(
+      line: string,
+      answer: string,
+      meanwhile?: () => Promise<unknown>,
+    ): Promise<{ code: number; screen: string }> {
       const command = `'${process.execPath}' '${await builtCommand()}' ${line} --broker ${cluster.urls[0]} > /dev/null 2>&1`;
       const child = spawn('script', ['-qec', command, '/dev/null']);
       let screen = '';
       child.stdout.on('data', (chunk: Buffer) => {
         screen += chunk.toString();
-        if (screen.endsWith('[y/N] ')) child.stdin.write(`${answer}\n`);
+        if (!screen.endsWith('[y/N] ')) return;
+        void Promise.resolve(meanwhile?.()).finally(() => child.stdin.write(`${answer}\n`));
       });
       const [code] = (await once(child, 'close')) as [number];
       return { code, screen };
@@ -114,6 +119,42 @@ describe.runIf(spawnSync('script', ['-qec', 'true', '/dev/null']).status === 0)(
       }
       const { screen } = await type('topic delete orders', 'n');
       expect(screen).toContain('Running groups that read it: billing.');
+    });
+
+    it('a yes does not apply to a topic that has changed since the question', async () => {
+      const create = async (): Promise<void> => {
+        await run('topic create fleeting --config retention.ms=30d');
+        await run('produce fleeting', 'a\n');
+      };
+      await create();
+      const recreate = () => run('topic delete fleeting').then(create);
+      expect(await type('topic delete fleeting', 'y', recreate)).toMatchObject({ code: 1 });
+      const extend = () => run('topic config fleeting --set retention.ms=2weeks');
+      const shorten = 'topic config fleeting --set retention.ms=1';
+      expect(await type(shorten, 'y', extend)).toMatchObject({ code: 1 });
+      expect(await run('topic config fleeting')).toMatch(/\nretention.ms +1209600000 /);
+    });
+
+    it('a yes spares the transaction and the scheduled record that came after the question', async () => {
+      await using kafka = new Kafka({ brokers: cluster.urls });
+      const record = { topic: 'empty', messages: [{ key: 'k', value: 'x' }] };
+      const producer = kafka.producer({ transactionalId: 'pay', transactionTimeout: 900_000 });
+      await producer.connect();
+      let transaction = await producer.transaction();
+      await transaction.send(record);
+      await type('txn abort pay', 'y', async () => {
+        await transaction.commit();
+        transaction = await producer.transaction();
+        await transaction.send(record);
+      });
+      await transaction.commit();
+
+      const plain = kafka.producer();
+      await plain.connect();
+      const schedule = () => plain.schedule({ ...record, delay: '1h' });
+      await schedule();
+      await type('scheduled cancel empty --all', 'y', schedule);
+      expect(JSON.parse(await run('scheduled list empty --json'))).toHaveLength(1);
     });
 
     it('the topic stays as it was until the answer is yes', async () => {

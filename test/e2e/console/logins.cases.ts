@@ -59,6 +59,7 @@ export const cases: ConsoleCases = (rig) => {
     cluster = await ClusterProcesses.start({
       settings: {
         'super.users': 'User:ada;User:olga',
+        'console.writes': true,
         'sasl.oauthbearer.jwks.endpoint.url': `${issuer.url}/keys`,
         'sasl.oauthbearer.expected.issuer': issuer.url,
         'sasl.oauthbearer.expected.audience': 'flotilla',
@@ -131,6 +132,14 @@ export const cases: ConsoleCases = (rig) => {
     await page.getByText('Your login has ended, because its token').waitFor();
     await withToken(page, await issuer.sign('olga'));
     await page.getByRole('heading', { name: 'payroll' }).waitFor();
+  });
+
+  it('a user is warned before removing their own login', async () => {
+    await run('user', 'add', 'olga');
+    const page = await rig().open('/access/User:olga', { url: urlOf(1) });
+    await withPassword(page, 'olga');
+    await page.getByRole('button', { name: 'Remove the user' }).click();
+    await page.getByText('You are logged in as this user, and will be locked out.').waitFor();
   });
 
   it('a removed user is told so, and the next user of the tab sees nothing of theirs', async () => {

@@ -72,11 +72,13 @@ describe('flotilla acl', () => {
   it('rejects a topic name that can never match, and warns of a * in other names', async () => {
     for (const flags of ['--deny', '--deny --prefix']) {
       expect(await acl(`add ann read topic b.* ${flags}`)).toMatch(
-        /^Error: .*never match.*\nNext: .*acl add User:ann read topic b\. --prefix --deny\n$/,
+        /^Error: .*not added.*\nNext: .*acl add User:ann read topic b\. --prefix --deny\n$/,
       );
     }
     expect(await acl('add ann read topic * --prefix')).toMatch(/^Error: .*topic '\*'\n$/s);
-    expect(await acl('add ann read topic a,b')).toMatch(/^Error: .*never match/);
+    expect(await acl('add ann read topic a,b')).toMatch(
+      /^Error: .*not added, because its topic name/,
+    );
     expect(await acl('list ann')).not.toContain('User:ann');
     expect(await acl('add ann read group b-*')).toMatch(/^Added: .*group b- --prefix\n$/s);
     expect(await acl('remove ann read group b-*')).toMatch(/^Removed/);

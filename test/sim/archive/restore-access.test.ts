@@ -96,8 +96,11 @@ test('--topic does not reopen a restore that an older version has finished', () 
   }));
 
 const DENY: Acl = { ...ACL, permission: 'deny' };
-const IDLE_DENIALS: Acl[] = [
+const MISTAKES: Acl[] = [
+  { ...ACL, name: 'secret-*' },
+  { ...ACL, host: 'laptop.example.org' },
   { ...DENY, name: 'secret-*' },
+  { ...DENY, resource: 'transactional-id', name: 'temp-*' },
   { ...DENY, name: '*', pattern: 'prefixed' },
   { ...DENY, name: 'a,b' },
   { ...DENY, resource: 'group', name: 'temp-*' },
@@ -108,25 +111,29 @@ const IDLE_DENIALS: Acl[] = [
   { ...DENY, host: 'laptop.example.org' },
 ];
 
-test('a deny rule that would match nothing is rejected, and a restore goes on without it', () =>
+test('a rule that would not do what it says is rejected, but a restore keeps it and warns', () =>
   inNewCluster([], async (world) => {
-    for (const acl of IDLE_DENIALS) {
+    for (const acl of MISTAKES) {
       const added = world.broker.ask(operations.createAcls, [acl]);
       await expect(added).rejects.toMatchObject({ errorName: 'INVALID_REQUEST' });
     }
     const valid: Acl[] = [
-      { ...ACL, name: 'secret-*' },
+      { ...ACL, resource: 'group', name: 'secret-*' },
       { ...DENY, name: '*', principal: 'User:*', host: '::1' },
       { ...DENY, name: '.', pattern: 'prefixed', principal: 'User:CN=*.example.org' },
       { ...DENY, resource: 'group', name: 'a,b', host: '10.0.0.1' },
     ];
-    const stored = [...valid, ...IDLE_DENIALS].map(aclEntry);
+    const stored = [...valid, ...MISTAKES].map(aclEntry);
     const entries = (kind: string) =>
       new Map(kind === ACL_KIND ? stored.map(({ key, value }) => [key, value]) : []);
     const image = { entries } as unknown as MetadataImage;
-    expect(await restoreAccess(await world.restoreJob(), image)).toMatchObject({ acls: 4 });
-    expect(await world.broker.ask(operations.listAcls, {})).toHaveLength(4);
-    expect(world.warnings).toHaveLength(IDLE_DENIALS.length);
+    expect(await restoreAccess(await world.restoreJob(), image)).toMatchObject({
+      acls: stored.length,
+    });
+    expect(await world.broker.ask(operations.listAcls, {})).toHaveLength(stored.length);
+    const asked = { ...DENY, resource: 'group', name: 'temp-*' } as const;
+    expect((await world.broker.ask(operations.explainAccess, asked)).acl).toEqual(asked);
+    expect(world.warnings).toHaveLength(MISTAKES.length);
   }));
 
 test("a group config that the new cluster rejects does not cost the group's other configs", async () => {

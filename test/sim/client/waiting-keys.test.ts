@@ -7,7 +7,7 @@ import { RecordWorker } from '../../../src/client/consumer/record-worker.ts';
 import type { TopicConsumerOptions } from '../../../src/client/index.ts';
 import type { ClientStatus } from '../../../src/client/types.ts';
 import { encodeCommitNote, keyHashOf } from '../../../src/model/commit-note.ts';
-import type { SeekStep } from '../../../src/model/seek-plan.ts';
+import type { SeekStep } from '../../../src/api/group/seek-plan.ts';
 import { FeedWorld, TOPIC } from '../../support/feed-world.ts';
 import { keyedBatchOf } from '../../support/sim-broker.ts';
 

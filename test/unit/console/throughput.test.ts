@@ -37,6 +37,17 @@ it.each([
   },
 );
 
+it.each([
+  ['txn abort -- -odd', 'txn abort --broker ws://b:1 -- -odd'],
+  ["group describe 'a -- b'", "group describe 'a -- b' --broker ws://b:1"],
+  ['consume t --json > t.jsonl', 'consume t --json --broker ws://b:1 > t.jsonl'],
+  ['txn list --broker ws://a:1', 'txn list --broker ws://a:1'],
+])('the command "%s" gets its --broker where it is an option', (line, shown) => {
+  expect(forThisCluster(`npx flotilla ${line}`, new URL('http://b:1/'))).toBe(
+    `npx flotilla ${shown}`,
+  );
+});
+
 it('the throughput chart weights the commit latency by the number of batches, and shows no latency for idle seconds', () => {
   const idle = { bytesIn: 0, recordsIn: 0, bytesOut: 0, recordsOut: 0 };
   const { commitMs, latency } = throughputOf([

@@ -2,12 +2,12 @@
 import type { EntriesChange, Entry, EntryId } from '../../../metadata/entries.ts';
 import type { MetadataImage } from '../../../metadata/metadata-image.ts';
 import { BrokerError } from '../../../model/errors.ts';
-import { ANONYMOUS } from '../../../model/principal.ts';
 import {
   isScramMechanism,
-  isUserName,
   SCRAM_ITERATIONS,
   SCRAM_KEY_BYTES,
+  SCRAM_MECHANISMS,
+  userNameFault,
   type ScramCredential,
   type ScramMechanism,
   type UserCredential,
@@ -104,12 +104,21 @@ export function entriesOfEach(
 }
 
 /** Throws a BrokerError if the change is invalid. */
-function checkChange(image: Entries, { set, removed }: UsersChange): void {
+function checkChange(image: Entries, { set, removed, exist }: UsersChange): void {
   const ids = [...set, ...removed];
   if (new Set(ids.map(keyOf)).size < ids.length) {
     throw new BrokerError('DUPLICATE_RESOURCE', 'The request changes the same password twice.');
   }
   for (const one of set) check(one);
+  const hasPassword = ({ user }: UserId): boolean =>
+    SCRAM_MECHANISMS.some((mechanism) => image.entries(USER_KIND).has(keyOf({ user, mechanism })));
+  const changed = exist === undefined ? undefined : set.find((one) => hasPassword(one) !== exist);
+  if (changed !== undefined) {
+    throw new BrokerError(
+      exist ? 'RESOURCE_NOT_FOUND' : 'DUPLICATE_RESOURCE',
+      `The user "${changed.user}" was ${exist ? 'removed' : 'added'} in the meantime, so the password was not set.`,
+    );
+  }
   const missing = removed.find((id) => !image.entries(USER_KIND).has(keyOf(id)));
   if (missing === undefined) return;
   const { user, mechanism } = missing;
@@ -143,9 +152,8 @@ function check({ user, mechanism, credential }: UserCredential): void {
   const reject = (why: string): never => {
     throw new BrokerError('UNACCEPTABLE_CREDENTIAL', why);
   };
-  if (!isUserName(user) || user === ANONYMOUS) {
-    reject('A user needs a name of 1 to 255 printable characters, and it cannot be ANONYMOUS.');
-  }
+  const fault = userNameFault(user);
+  if (fault !== undefined) reject(fault);
   const { salt, iterations, storedKey, serverKey } = credential;
   const { min, max } = SCRAM_ITERATIONS;
   if (iterations < min || iterations > max) {

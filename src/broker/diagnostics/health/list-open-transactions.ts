@@ -7,7 +7,10 @@ import type { SilentBroker } from '../../../api/views/brokers.ts';
 import type { OpenInPartition, TransactionView } from '../../../api/views/transactions.ts';
 import { BrokerError } from '../../../model/errors.ts';
 import { showTopicPartition, type TopicPartition } from '../../../model/topic-partition.ts';
-import type { TransactionListing } from '../../../api/transaction/requests.ts';
+import type {
+  TransactionDescription,
+  TransactionListing,
+} from '../../../api/transaction/requests.ts';
 import type { BrokerApi } from '../../../api/broker-api.ts';
 import { successesIn, failuresIn } from '../../../cluster/query-result.ts';
 import { OPEN_PHASES, openTransactions } from '../../admin-operations/list-open-transactions.ts';
@@ -94,7 +97,7 @@ export async function viewTransaction(
   transactionalId: string,
 ): Promise<TransactionView> {
   const described = await broker.transaction({ kind: 'describe', transactionalId });
-  const { producerId, producerEpoch, timeoutMs, partitions } = described;
+  const { producerId, partitions } = described;
   const answers =
     partitions.length === 0
       ? []
@@ -102,7 +105,11 @@ export async function viewTransaction(
   const holds = successesIn(answers)
     .flatMap(({ own }) => own)
     .filter((one) => one.producerId === producerId && one.isHanging !== true);
-  return { ...viewOf(described, holds), producerEpoch, timeoutMs, partitions };
+  return { ...viewOf(described, holds), ...detailsOf(described) };
+}
+
+function detailsOf({ producerEpoch, timeoutMs, partitions, startedMs }: TransactionDescription) {
+  return { producerEpoch, timeoutMs, partitions, ...(startedMs !== undefined && { startedMs }) };
 }
 
 interface Listed {
@@ -191,12 +198,11 @@ async function withDetails(
       .transaction({ kind: 'describe', transactionalId })
       .catch(orElse(undefined));
     if (now === undefined) return view;
-    const { producerEpoch, timeoutMs, partitions } = now;
     // The transaction may have changed state between the list request and the describe request. In
     // that case `partitions` belongs to the new state, and must not be combined with the listed
     // state.
     const isSame = now.phase === view.state && (now.openMs ?? 0) >= (view.openMs ?? 0);
-    return isSame ? { ...view, producerEpoch, timeoutMs, partitions } : { ...view, timeoutMs };
+    return isSame ? { ...view, ...detailsOf(now) } : { ...view, timeoutMs: now.timeoutMs };
   };
   return mapConcurrently(views, DESCRIBED_AT_ONCE, detailed);
 }

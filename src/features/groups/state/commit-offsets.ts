@@ -103,6 +103,7 @@ export function commitOffsets(
   invariant(request.transaction === undefined, 'offsets of a transaction are admitted first');
   const group = groupOf(step, request);
   if (request.isRestore !== true) checkMayCommit(step, group, request);
+  checkReplaced(step, request);
   const all: GroupRecord[] = [];
   const changed: GroupRecord[] = [];
   const unchanged: RecordedOffset[] = [];
@@ -129,6 +130,19 @@ export function commitOffsets(
   for (const record of records) step.write(record);
   group.isExpiryAnnounced = false;
   step.answer(token, { kind: 'commit-offsets', partitions });
+}
+
+function checkReplaced({ state }: CoordinatorStep, { groupId, offsets }: Commit): void {
+  for (const { topic, partition, offset, replaces } of offsets) {
+    if (replaces === undefined) continue;
+    const current = state.ahead.offset(groupId, topic, partition)?.offset ?? -1;
+    // A retry finds its own offset.
+    if (current === replaces || current === offset) continue;
+    throw new BrokerError(
+      'INVALID_REQUEST',
+      `The committed offset of ${showTopicPartition({ topic, partition })} has changed in the meantime, so nothing was moved.`,
+    );
+  }
 }
 
 /** An operator's commit leaves the group's key limit as it is. */

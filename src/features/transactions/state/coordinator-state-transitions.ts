@@ -10,6 +10,7 @@ import { PRODUCER_EPOCH_MAX } from '../../../record/batch-header.ts';
 import type {
   EndRequest,
   InitRequest,
+  TerminateRequest,
   TransactionalProducer,
   TransactionPartition,
 } from '../../../api/transaction/requests.ts';
@@ -200,16 +201,17 @@ function endInSameEpoch(
 
 /**
  * Aborts the open transaction and fences its producer. The result says whether a transaction was
- * open. With the ID of a topic that is being deleted, it aborts only a transaction with that topic,
- * and as a timeout does.
+ * open. With a start time, a later transaction is left alone. With the ID of a topic that is being
+ * deleted, it aborts only a transaction with that topic, and as a timeout does.
  */
 export function terminate(
   state: TransactionState | undefined,
   { nowMs }: Context,
-  topicId?: string,
+  { topicId, startedMs }: Pick<TerminateRequest, 'topicId' | 'startedMs'> = {},
 ): Step<boolean> {
   if (state === undefined) throw new BrokerError('TRANSACTIONAL_ID_NOT_FOUND');
-  if (state.phase !== 'Ongoing') return { kind: 'answer', answer: false };
+  const isAnother = startedMs !== undefined && startedMs !== state.startedMs;
+  if (state.phase !== 'Ongoing' || isAnother) return { kind: 'answer', answer: false };
   if (topicId !== undefined) {
     if (!state.partitions.some((one) => one.topicId === topicId))
       return { kind: 'answer', answer: false };

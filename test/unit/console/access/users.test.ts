@@ -54,10 +54,12 @@ it('groups passwords, ACLs and quotas by principal', () => {
 const textOf = (fields: Readonly<Record<string, string>>) => (name: string) => fields[name] ?? '';
 
 it('the console converts the fields of the quota form into a client quota', () => {
-  const limits = { producer_byte_rate: 2_500_000, consumer_byte_rate: null, request_percentage: 5 };
+  const limits = { producer_byte_rate: 2_500_000, request_percentage: 5 };
   const typed = { producer_byte_rate: '2.5', request_percentage: '5' };
   expect(limitsFrom(textOf({ ...typed, user: '*' }), undefined)).toEqual({ user: null, limits });
   expect(limitsFrom(textOf(typed), { clientId: 'app' })).toEqual({ clientId: 'app', limits });
+  const before = { user: 'ada', limits: { ...limits, consumer_byte_rate: 1 } };
+  expect(limitsFrom(textOf(typed), before).limits).toEqual({ consumer_byte_rate: null });
   expect(() => limitsFrom(textOf(typed), undefined)).toThrow('Enter a user, a client id');
 });
 

@@ -2,9 +2,10 @@ import { describe, expect, it } from 'vitest';
 import {
   chosenFrom,
   effectOf,
-  planMoves,
   seekCommand,
 } from '../../../../src/console/groups/plan-offset-reset.ts';
+import { planOffsets, type SeekTarget } from '../../../../src/api/group/seek-plan.ts';
+import type { ListOffsetsRequest } from '../../../../src/api/broker-api.ts';
 import type { PartitionRow } from '../../../../src/console/groups/response-types.ts';
 
 function row(offset: number | null, [logStartOffset, highWatermark]: readonly [number, number]) {
@@ -13,31 +14,46 @@ function row(offset: number | null, [logStartOffset, highWatermark]: readonly [n
   return { ...unknown, ...place, memberId: null, lags: [] } as PartitionRow;
 }
 
+const at = 1_770_000_000_000;
+
+/** Row N is partition N. Its record at offset 6 has the time `at`, and no record is newer. */
+function plan(rows: readonly PartitionRow[], to: SeekTarget, allowsGaps = false) {
+  const listOffsets = async ({ partition, at: wanted }: ListOffsetsRequest) => {
+    const { logStartOffset, highWatermark } = rows[partition]!;
+    if (highWatermark === null) throw new Error('It has no leader.');
+    if (wanted.kind !== 'timestamp')
+      return { offset: wanted.kind === 'earliest' ? logStartOffset! : highWatermark };
+    if (wanted.timestampMs > at) return {};
+    return wanted.timestampMs === at ? { offset: 6 } : { offset: 5, isPartial: true };
+  };
+  const origins = rows.map(({ topic, offset }, partition) => {
+    return { topic, partition, from: offset ?? undefined };
+  });
+  return planOffsets({ listOffsets } as Parameters<typeof planOffsets>[0], origins, to, allowsGaps);
+}
+
 describe('the preview of an offset reset', () => {
-  const at = 1_770_000_000_000;
-  it('refuses an offset that has been deleted', () => {
-    const { refusal } = planMoves([row(8, [5, 20])], { kind: 'offset', count: 1 });
-    expect(refusal).toContain('1 is out of range');
+  it.each<SeekTarget>([
+    { kind: 'offset', offset: 1 },
+    { kind: 'time', timestampMs: at - 1 },
+  ])('refuses %o, from which records were deleted, unless gaps are allowed', async (to) => {
+    const rows = [row(8, [5, 20])];
+    await expect(plan(rows, to)).rejects.toMatchObject({ errorName: 'OFFSET_OUT_OF_RANGE' });
+    expect((await plan(rows, to, true)).steps).toMatchObject([{ to: 5 }]);
   });
 
-  it.each([
-    [{ kind: 'start' } as const, 5, 'rereads 3', 'start'],
-    [{ kind: 'end' } as const, 20, 'skips 12', 'end'],
-    [{ kind: 'last', count: 2 } as const, 18, 'skips 10', '-2'],
-    [{ kind: 'offset', count: 8 } as const, 8, 'stays', '8'],
-    [{ kind: 'offset', count: 5 } as const, 5, 'rereads 3', '5'],
-    [
-      { kind: 'time', timestampMs: at, found: new Map([['orders/0', 6]]) } as const,
-      ...([6, 'rereads 2', '@2026-02-02T02:40:00.000Z'] as const),
-    ],
-    [
-      { kind: 'time', timestampMs: at, found: new Map([['orders/0', null]]) } as const,
-      ...([20, 'skips 12', '@2026-02-02T02:40:00.000Z'] as const),
-    ],
+  it.each<[SeekTarget, number, string, string]>([
+    [{ kind: 'start' }, 5, 'rereads 3', 'start'],
+    [{ kind: 'end' }, 20, 'skips 12', 'end'],
+    [{ kind: 'last', count: 2 }, 18, 'skips 10', '-2'],
+    [{ kind: 'offset', offset: 8 }, 8, 'stays', '8'],
+    [{ kind: 'offset', offset: 5 }, 5, 'rereads 3', '5'],
+    [{ kind: 'time', timestampMs: at }, 6, 'rereads 2', '@2026-02-02T02:40:00.000Z'],
+    [{ kind: 'time', timestampMs: at + 1 }, 20, 'skips 12', '@2026-02-02T02:40:00.001Z'],
   ])(
     'shows the new offset, the number of records skipped or reread, and the CLI command for a reset to %o',
-    (to, place, effect, word) => {
-      const [move] = planMoves([row(8, [5, 20])], to).moves;
+    async (to, place, effect, word) => {
+      const [move] = (await plan([row(8, [5, 20])], to)).steps;
       expect(move).toEqual({ topic: 'orders', partition: 0, from: 8, to: place });
       expect(effectOf(move!)).toBe(effect);
       expect(seekCommand('my app', to)).toBe(
@@ -65,26 +81,24 @@ describe('the preview of an offset reset', () => {
     expect(chosen('g.retry.1h')).toEqual(['g.retry.1h']);
   });
 
-  it('skips a partition if the offset to reset it to cannot be determined', () => {
-    const unknown = { ...row(8, [0, 9]), highWatermark: null };
-    expect(planMoves([unknown], { kind: 'start' }).moves).toEqual([]);
-    const noTime = { kind: 'time', timestampMs: at, found: new Map() } as const;
-    expect(planMoves([row(8, [0, 9])], noTime).moves).toEqual([]);
+  it('plans nothing if one partition cannot be looked up', async () => {
+    const rows = [row(8, [0, 9]), { ...row(8, [0, 9]), highWatermark: null }];
+    await expect(plan(rows, { kind: 'start' })).rejects.toThrow('no leader');
   });
 
-  it('shows "starts here" as the effect for a partition that has no committed offset yet', () => {
-    const [move] = planMoves([row(null, [0, 9])], { kind: 'end' }).moves;
+  it('shows "starts here" as the effect for a partition that has no committed offset yet', async () => {
+    const [move] = (await plan([row(null, [0, 9])], { kind: 'end' })).steps;
     expect(effectOf(move!)).toBe('starts here');
   });
 });
 
-it('an offset beyond the end is refused, except in a shorter partition without a commit', () => {
-  const to = { kind: 'offset', count: 15 } as const;
+it('an offset beyond the end is refused, except in a shorter partition without a commit', async () => {
+  const to = { kind: 'offset', offset: 15 } as const;
   const [long, short, unread] = [row(8, [0, 20]), row(8, [0, 9]), row(null, [0, 9])];
   for (const rows of [[long, short], [unread]])
-    expect(planMoves(rows, to)).toEqual({
-      moves: [],
+    expect(await plan(rows, to)).toEqual({
+      steps: [],
       refusal: expect.stringContaining('15 is out of range'),
     });
-  expect(planMoves([long, unread], to).moves.map((move) => move.to)).toEqual([15, 9]);
+  expect((await plan([long, unread], to)).steps.map((move) => move.to)).toEqual([15, 9]);
 });

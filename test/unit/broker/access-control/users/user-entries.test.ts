@@ -90,6 +90,13 @@ describe('users', () => {
     expect(changes).toBe(1);
   });
 
+  it('are not brought back by a new password that was confirmed before their removal', async () => {
+    const change = { set: [credentialOf('ada')], removed: [], exist: true };
+    await expect(ask(changeUsers, change)).rejects.toThrow('was removed in the meantime');
+    await add(credentialOf('ada', 'SCRAM-SHA-512'));
+    await ask(changeUsers, change);
+  });
+
   it('are changed atomically by default: either all changes of a request apply or none do', async () => {
     const removed = [{ user: 'nobody', mechanism: 'SCRAM-SHA-512' }] as const;
     await expect(ask(changeUsers, { set: [credentialOf('ada')], removed })).rejects.toThrow(
@@ -109,6 +116,7 @@ describe('a SCRAM credential', () => {
     ['with an empty user name', credentialOf('')],
     ['whose user name contains a terminal escape sequence', credentialOf('ada\u001b[2J')],
     ['for the user ANONYMOUS', credentialOf('ANONYMOUS')],
+    ['for the user *', credentialOf('*')],
     ['with too few iterations', withCredential({ iterations: 1000 })],
     ['with too many iterations', withCredential({ iterations: 1e6 })],
     ['whose salt is too short', withCredential({ salt: new Uint8Array(2) })],
