@@ -12,16 +12,24 @@ export interface PageEntry {
 
 export const PAGES: readonly PageEntry[] = [
   page('/', 'Overview', async () => (await import('./pages/overview.tsx')).Overview),
-  page('/topics', 'Topics', async () => (await import('./pages/topics.tsx')).Topics),
-  page('/topics/:topic', undefined, async () => (await import('./pages/topic.tsx')).Topic),
+  page('/topics', 'Topics', async () => (await import('./pages/topics-and-groups.ts')).Topics),
+  page(
+    '/topics/:topic',
+    undefined,
+    async () => (await import('./pages/topics-and-groups.ts')).Topic,
+  ),
   page('/streams', 'Streams', async () => (await import('./pages/streams.tsx')).Streams),
   page('/streams/:name', undefined, async () => (await import('./pages/streams.tsx')).Stream),
-  page('/groups', 'Groups', async () => (await import('./pages/groups.tsx')).Groups),
-  page('/groups/:groupId', undefined, async () => (await import('./pages/group.tsx')).Group),
+  page('/groups', 'Groups', async () => (await import('./pages/topics-and-groups.ts')).Groups),
+  page(
+    '/groups/:groupId',
+    undefined,
+    async () => (await import('./pages/topics-and-groups.ts')).Group,
+  ),
   page(
     '/transactions',
     'Transactions',
-    async () => (await import('./pages/transactions.tsx')).Transactions,
+    async () => (await import('./pages/topics-and-groups.ts')).Transactions,
   ),
   page('/leaders', 'Leaders', async () => (await import('./pages/leaders.tsx')).Leaders),
   page(

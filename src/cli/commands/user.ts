@@ -96,10 +96,7 @@ function registerRemove(user: Command): void {
       );
     }
     const question = async (): Promise<string> => {
-      const own = await readFromCluster(
-        options,
-        async (broker) => broker.hello?.user,
-      );
+      const own = await readFromCluster(options, async (broker) => broker.hello?.user);
       const warning =
         own === name ? 'You are logged in as this user, and will be locked out.\n' : '';
       return `${warning}Remove the password of ${name}, and disconnect the clients that use it?`;

@@ -5,7 +5,8 @@ import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import {
   changeQuotas,
-  changeUsers, createAcls,
+  changeUsers,
+  createAcls,
   listAcls,
   listQuotas,
   listUsers,

@@ -169,7 +169,11 @@ export const cases: ConsoleCases = (rig) => {
     expect(await page.getByRole('button', { name: 'Retry' }).count()).toBe(0);
     await stale.getByRole('dialog').getByRole('button', retry).click();
     await stale.getByText('This dead letter has already been retried').waitFor();
-    await page.locator('.message-table tbody').filter({ hasText: 'cake' }).getByRole('button').click();
+    await page
+      .locator('.message-table tbody')
+      .filter({ hasText: 'cake' })
+      .getByRole('button')
+      .click();
     await page.getByRole('button', { name: 'Retry all of this group' }).click();
     await page.getByRole('button', { name: 'Retry 1 dead letter' }).click();
     await expect.poll(() => handled).toEqual(['tea', 'cake']);
