@@ -83,8 +83,11 @@ export interface BrokerApi {
    * replica. This also works for the metadata partition (METADATA_TOPIC).
    */
   describePartition(tp: TopicPartition): Promise<PartitionDescription>;
-  /** Resolves when the new leader has taken over. */
-  transferLeadership(tp: TopicPartition, to: NodeId): Promise<void>;
+  /**
+   * Resolves when the new leader has taken over. With `leaderEpoch`, it is refused if another
+   * election has taken place since.
+   */
+  transferLeadership(tp: TopicPartition, to: NodeId, leaderEpoch?: number): Promise<void>;
   clusterHealth(): Promise<ClusterHealth>;
   /** Runs an admin operation (broker/admin-operation-registry.ts). */
   ask<Request, Answer>(

@@ -193,7 +193,7 @@ export class Broker implements LocalBroker {
     listOffsets: (request) => this.own.listOffsets(request),
     describeReplica: (tp) => this.own.describeReplica(tp),
     changeMetadata: (request) => this.modules.admin.changeHere(request),
-    transferLeadership: (tp, to) => this.transferHere(tp, to),
+    transferLeadership: (tp, to, leaderEpoch) => this.transferHere(tp, to, leaderEpoch),
     group: (...requested) => this.modules.groups.handleForwarded(...requested),
     transaction: (...requested) => this.modules.transactions.handleForwarded(...requested),
     share: (call) => this.modules.shares.handleForwarded(call),
@@ -422,7 +422,7 @@ export class Broker implements LocalBroker {
     return this.remote(nodeId, DESCRIBE_MS_MAX).describeReplica(tp);
   }
 
-  async transferLeadership(tp: TopicPartition, to: NodeId): Promise<void> {
+  async transferLeadership(tp: TopicPartition, to: NodeId, leaderEpoch?: number): Promise<void> {
     const { id, replicas } = this.placements.locate(tp);
     if (!replicas.includes(to)) {
       throw new BrokerError(
@@ -432,13 +432,13 @@ export class Broker implements LocalBroker {
     }
     const leader = await this.findLeader(id, tp);
     if (leader !== this.options.self) {
-      return this.remote(leader, this.options.transferMsMax).transferLeadership(tp, to);
+      return this.remote(leader, this.options.transferMsMax).transferLeadership(tp, to, leaderEpoch);
     }
-    return this.transferHere(tp, to);
+    return this.transferHere(tp, to, leaderEpoch);
   }
 
-  private async transferHere(tp: TopicPartition, to: NodeId): Promise<void> {
-    await this.own.transferLeadership(tp, to);
+  private async transferHere(tp: TopicPartition, to: NodeId, leaderEpoch?: number): Promise<void> {
+    await this.own.transferLeadership(tp, to, leaderEpoch);
     await this.awaitLeader(this.placements.locate(tp).id, to, tp);
     // Notify the new leader that it was chosen explicitly, so that the preferred leader rebalance
     // (leader-balancer.ts) does not move the leadership away from it again.

@@ -215,8 +215,17 @@ export class LocalReplicas implements OwnReplicas {
     return this.find(tp).replica;
   }
 
-  async transferLeadership(tp: TopicPartition, to: NodeId): Promise<void> {
+  async transferLeadership(tp: TopicPartition, to: NodeId, leaderEpoch?: number): Promise<void> {
     const { replica } = this.find(tp);
+    const hasChanged = leaderEpoch !== undefined && leaderEpoch !== replica.raft.currentTerm;
+    // A repeated request finds its own result. The error is not FENCED_LEADER_EPOCH, which clients
+    // would retry.
+    if (hasChanged && replica.isLeader && to !== this.options.self) {
+      throw new BrokerError(
+        'INVALID_REQUEST',
+        `${replica.options.name} has had another election in the meantime, so its leadership was not moved.`,
+      );
+    }
     await replica.transferLeadership(to);
     if (to === this.options.self) this.modules.balance.keep(replica);
   }

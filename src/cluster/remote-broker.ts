@@ -59,7 +59,7 @@ export interface ForwardedOperations {
    * Sends a request to the controller. The code in metadata/ encodes the request and the response.
    */
   changeMetadata(request: Uint8Array): Promise<Uint8Array>;
-  transferLeadership(tp: TopicPartition, to: NodeId): Promise<void>;
+  transferLeadership(tp: TopicPartition, to: NodeId, leaderEpoch?: number): Promise<void>;
   /**
    * A request to the coordinator of a `__consumer_offsets` partition. Request and response are
    * encoded by group/.
@@ -154,8 +154,8 @@ export class RemoteBroker implements Omit<ForwardedOperations, 'connectionClosed
     return present(response.metadataResponse);
   }
 
-  async transferLeadership(tp: TopicPartition, to: NodeId): Promise<void> {
-    await this.ask({ transfer: requests.transferLeadershipRequestToWire(tp, to) });
+  async transferLeadership(tp: TopicPartition, to: NodeId, leaderEpoch?: number): Promise<void> {
+    await this.ask({ transfer: requests.transferLeadershipRequestToWire(tp, to, leaderEpoch) });
   }
 
   async group(partition: number, request: Uint8Array, call = ''): Promise<Uint8Array> {
@@ -314,8 +314,8 @@ async function execute(
     return encode({ metadataResponse: await operations.changeMetadata(request.metadataRequest) });
   }
   if (request.transfer) {
-    const { tp, to } = requests.transferLeadershipRequestFromWire(request.transfer);
-    await operations.transferLeadership(tp, to);
+    const { tp, to, leaderEpoch } = requests.transferLeadershipRequestFromWire(request.transfer);
+    await operations.transferLeadership(tp, to, leaderEpoch);
     return encode({ transfer: {} });
   }
   if (request.group) {

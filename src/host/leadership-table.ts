@@ -23,11 +23,19 @@ export interface Leadership {
 
 export class LeadershipTable {
   private readonly rows = new Map<PartitionKey, Leadership>();
+  /** The last row of each partition that had in-sync replicas. It outlasts the leadership. */
+  private readonly announced = new Map<PartitionKey, Leadership>();
   private readonly listeners = new Set<(row: Leadership) => void>();
   private readonly handoverListeners = new Set<(key: PartitionKey) => void>();
 
   get(key: PartitionKey): Leadership | undefined {
     return this.rows.get(key);
+  }
+
+  /** The in-sync replicas that the leader of `term` last announced. Empty if unknown. */
+  inSyncOfTerm(key: PartitionKey, term: number): readonly NodeId[] {
+    const row = this.announced.get(key);
+    return row?.term === term ? row.inSync : [];
   }
 
   all(): Iterable<Leadership> {
@@ -42,6 +50,7 @@ export class LeadershipTable {
     const known = this.rows.get(key);
     if (known !== undefined && !isNewer(row, known)) return false;
     this.rows.set(key, row);
+    if (row.inSync.length > 0) this.announced.set(key, row);
     if (known?.leader !== undefined && row.leader === undefined) this.handoverBegan(key);
     for (const listener of this.listeners) listener(row);
     return true;
@@ -68,6 +77,7 @@ export class LeadershipTable {
 
   forget(key: PartitionKey): void {
     this.rows.delete(key);
+    this.announced.delete(key);
   }
 
   /** Returns a function that removes the listener. */

@@ -345,6 +345,7 @@ export class MultiRaftHost {
       logFailed: () => this.reopening.logFailed(replica),
       applied,
       leadershipChanged: (changed) => this.leadershipChanged(changed),
+      inSyncOfTerm: (term) => this.leadership.inSyncOfTerm(key, term),
       ...(spec.stateMachine === undefined ? {} : { stateMachine: spec.stateMachine }),
       ...(producers === undefined ? {} : { producers }),
       ...(this.modules.watcher === undefined ? {} : { watcher: this.modules.watcher }),

@@ -27,15 +27,18 @@ export function isInSync(follower: FollowerStatus, options: ReplicaOptions): boo
 
 /**
  * Returns the in-sync replicas, sorted by broker id. The leader is included as long as it is a
- * voter.
+ * voter, and so are the voters in `assumed`.
  */
 export function inSyncReplicas(
   raft: Pick<RaftNode, 'isVoter' | 'followers'>,
   options: ReplicaOptions,
+  assumed: readonly NodeId[] = [],
 ): readonly NodeId[] {
   const inSync = raft.isVoter ? [options.self.nodeId] : [];
-  for (const follower of raft.followers())
-    if (isInSync(follower, options)) inSync.push(follower.nodeId);
+  for (const follower of raft.followers()) {
+    const isAssumed = follower.isVoter && assumed.includes(follower.nodeId);
+    if (isAssumed || isInSync(follower, options)) inSync.push(follower.nodeId);
+  }
   return inSync.toSorted((a, b) => a - b);
 }
 

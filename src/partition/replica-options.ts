@@ -60,6 +60,7 @@ export interface ReplicaModules<Self> {
   readonly sendIdleHeartbeat: (to: NodeId, term: Term, commitIndex: Position) => void;
   /** Called when this replica's view of the leader, term or in-sync set may have changed. */
   readonly leadershipChanged: (replica: Self) => void;
+  readonly inSyncOfTerm?: (term: number) => readonly NodeId[];
   readonly fetchFromOtherReplicas: FetchFromOtherReplicas;
   /**
    * Called when the log has failed and no longer accepts writes. The host then tries to recover by

@@ -89,6 +89,12 @@ export class Replica {
   archiveBlocker: RetentionBlocker | undefined;
   private stopped = false;
   private lastInSync: readonly NodeId[] = [];
+  /**
+   * After a transfer, the former leader's in-sync replicas stay announced while they catch up in the
+   * new term, as in Kafka. Otherwise, every transfer would look like the loss of all followers.
+   */
+  private inherited: readonly NodeId[] = [];
+  private inheritedTicksLeft = 0;
   private preVoteReason = '';
   /**
    * The callback that resumes this replica's Raft ticks. It is set only while the replica is idle
@@ -605,6 +611,8 @@ export class Replica {
     this.wasServing = false;
     this.producers?.activeChanged();
     if (role !== 'leader') {
+      this.inherited = (reason === 'transfer' && this.modules.inSyncOfTerm?.(term - 1)) || [];
+      this.inheritedTicksLeft = this.options.raft.electionTicksMin;
       this.uncommitted.clear();
       this.waiters.wakeAll();
     }
@@ -620,7 +628,13 @@ export class Replica {
   }
 
   private watchInSync(): void {
-    const inSync = this.inSyncReplicas();
+    let inSync = this.inSyncReplicas();
+    if (this.isLeader && this.inherited.length > 0) {
+      const pending = this.inherited.filter((id) => !inSync.includes(id));
+      this.inherited = this.inheritedTicksLeft > 0 ? pending : [];
+      this.inheritedTicksLeft -= this.options.raft.heartbeatTicks;
+      inSync = inSyncReplicas(this.raft, this.options, this.inherited);
+    }
     if (inSync.join() === this.lastInSync.join()) return;
     this.lastInSync = inSync;
     this.modules.leadershipChanged(this);

@@ -58,7 +58,7 @@ const REASONS: Readonly<Record<string, string>> = {
 function describeFormerRole({ formerLeader, connection }: HistoryEvent): string {
   if (formerLeader === undefined) return '';
   return connection === 'closed'
-    ? `: broker ${formerLeader} closed its connections`
+    ? `: the connection to broker ${formerLeader} closed`
     : `: it has not heard from broker ${formerLeader}`;
 }
 

@@ -267,8 +267,9 @@ export function alterTopicConfigRequestFromWire(
 export function transferLeadershipRequestToWire(
   tp: TopicPartition,
   to: NodeId,
+  leaderEpoch = 0,
 ): flotilla.v1.TransferLeadershipRequest.$Properties {
-  return { ...partitionToWire(tp), to };
+  return { ...partitionToWire(tp), to, leaderEpoch };
 }
 
 export function transferLeadershipRequestFromWire(
@@ -276,6 +277,7 @@ export function transferLeadershipRequestFromWire(
 ): {
   tp: TopicPartition;
   to: NodeId;
+  leaderEpoch: number | undefined;
 } {
-  return { tp: partitionFromWire(wire), to: nodeIdOf(wire.to) };
+  return { tp: partitionFromWire(wire), to: nodeIdOf(wire.to), leaderEpoch: wire.leaderEpoch || undefined };
 }

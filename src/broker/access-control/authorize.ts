@@ -143,8 +143,8 @@ export function guardedApi(
         configsOf(changes),
       ),
     describePartition: (tp) => allow('describe', topicOf(tp), () => broker.describePartition(tp)),
-    transferLeadership: (tp, to) =>
-      change('alter', CLUSTER, () => broker.transferLeadership(tp, to), {
+    transferLeadership: (tp, to, leaderEpoch) =>
+      change('alter', CLUSTER, () => broker.transferLeadership(tp, to, leaderEpoch), {
         partition: showTopicPartition(tp),
         leader: to,
       }),

@@ -329,8 +329,8 @@ export class BrokerClient implements api.BrokerApi {
     );
   }
 
-  async transferLeadership(tp: TopicPartition, to: NodeId): Promise<void> {
-    const transferLeadership = requests.transferLeadershipRequestToWire(tp, to);
+  async transferLeadership(tp: TopicPartition, to: NodeId, leaderEpoch?: number): Promise<void> {
+    const transferLeadership = requests.transferLeadershipRequestToWire(tp, to, leaderEpoch);
     await this.call('transferLeadership', { transferLeadership });
   }
 

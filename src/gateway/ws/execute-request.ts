@@ -105,8 +105,8 @@ export async function handleOperation(
       });
     }
     case 'transferLeadership': {
-      const { tp, to } = requests.transferLeadershipRequestFromWire(frame.transferLeadership!);
-      await broker.transferLeadership(tp, to);
+      const { tp, to, leaderEpoch } = requests.transferLeadershipRequestFromWire(frame.transferLeadership!);
+      await broker.transferLeadership(tp, to, leaderEpoch);
       return encodeResponse(frame.correlationId, { transferLeadership: {} });
     }
     case 'clusterHealth': {

@@ -41,7 +41,7 @@ it('the history command shows the leaders from before a full cluster restart, an
   expect(withoutFirst).toMatchObject({ code: 0 });
   const told = withoutFirst.stdout.toString();
   expect(told).toContain(`Broker ${first} led orders/0 at ${new Date(ledAtMs).toISOString()}`);
-  expect(told).toContain(`Broker ${first} closed its connections.`);
+  expect(told).toContain(`The connection to broker ${first} closed.`);
   expect(told).toContain(`The history of broker ${first} is missing: `);
 
   for (const { id, isRunning } of cluster.brokers) if (isRunning) await cluster.stop(id);

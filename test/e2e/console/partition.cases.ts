@@ -26,7 +26,7 @@ export const cases: ConsoleCases = (rig) => {
     await expect
       .poll(() => slider.getAttribute('aria-valuetext'))
       .toMatch(/^\d\d:\d\d:\d\d: Broker \d /);
-    await page.getByRole('button', { name: 'closed its connections' }).first().waitFor();
+    await page.getByRole('button', { name: /the connection to broker \d closed/ }).first().waitFor();
     await page.keyboard.press('Home');
     await expect.poll(() => slider.inputValue()).toBe('0');
     await page.keyboard.press('End');
@@ -87,7 +87,7 @@ async function killWhileWatched(rig: ConsoleRig, cluster: TestCluster): Promise<
   const startedMs = performance.now();
   await cluster.kill(leader);
   const news = new RegExp(
-    `^Broker [123] has been the leader since .* in term \\d+, because broker ${leader} closed its connections\\.$`,
+    `^Broker [123] has been the leader since .* in term \\d+, because the connection to broker ${leader} closed\\.$`,
   );
   await page.getByText(news).waitFor();
   const ms = performance.now() - startedMs;

@@ -70,12 +70,12 @@ test('after the leader is killed, the Raft status gives its closed connections a
     expect(group.servers[0]).toMatchObject({ nodeId: 1, isReachable: false });
     const leader = leaderOf(group)!;
     expect(leader.term).toBeGreaterThan(1);
-    expect(leader.office!.reason).toBe('Broker 1 closed its connections.');
+    expect(leader.office!.reason).toBe('The connection to broker 1 closed.');
     const votes = group.messages.filter(({ kind }) => kind === 'request-vote-response');
     expect(votes.some(({ isPreVote, isGranted }) => isGranted && !isPreVote)).toBe(true);
 
     const { leaderships, events } = await partitionHistory(world.cluster.broker(2), TP);
-    expect(leaderships[0]).toMatchObject({ nodeId: 1, reason: 'Broker 1 closed its connections.' });
+    expect(leaderships[0]).toMatchObject({ nodeId: 1, reason: 'The connection to broker 1 closed.' });
     const voters = events.filter(
       ({ votedFor, term }) => votedFor === leader.nodeId && term === leader.term,
     );

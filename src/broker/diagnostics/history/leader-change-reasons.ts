@@ -1,7 +1,8 @@
 /** Human-readable reasons why a leadership ended. */
 
+/** Either side may have closed it, so this does not say that the leader exited. */
 export function closedConnections(leader: number): string {
-  return `Broker ${leader} closed its connections.`;
+  return `The connection to broker ${leader} closed.`;
 }
 
 export function lostContact(follower: number, leader: number): string {

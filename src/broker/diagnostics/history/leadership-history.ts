@@ -75,7 +75,7 @@ function endOf(
       own,
       campaign,
       next,
-      hasHungUp: hasHungUp(leadership, events),
+      hasHungUp: hasHungUp(leadership, next, events),
     }),
   };
 }
@@ -97,16 +97,22 @@ function ownReason({ kind, nodeId, reason }: BrokerEvent): string | undefined {
 }
 
 /**
- * True if the old leader's connection was closed, rather than just unresponsive. A follower records
- * the state of that connection when it starts an election, and this function uses the latest such
- * event.
+ * True if the connection to the old leader was closed, rather than just unresponsive. A follower
+ * records the state of that connection when it starts an election. The winner's view counts, as it
+ * does in the live state. Events after the election do not, because brokers close the connection
+ * to a silent peer.
  */
-function hasHungUp({ nodeId, term }: LeadershipStart, events: readonly BrokerEvent[]): boolean {
-  const missed = events.findLast(
+function hasHungUp(
+  { nodeId, term }: LeadershipStart,
+  next: LeadershipStart | undefined,
+  events: readonly BrokerEvent[],
+): boolean {
+  const missed = events.filter(
     (event) =>
-      event.formerLeader === nodeId && event.term === term && event.connection !== undefined,
+      event.formerLeader === nodeId && event.term === term && event.atMs <= (next?.fromMs ?? Infinity),
   );
-  return missed?.connection === 'closed';
+  const decisive = missed.findLast((event) => event.nodeId === next?.nodeId) ?? missed.at(-1);
+  return decisive?.connection === 'closed';
 }
 
 /** Finds the event that made the next leader start its campaign. */

@@ -38,7 +38,7 @@ const AWAY: RaftServer = { nodeId: 1, isReachable: false, reason: 'Broker 1 cann
 const LEADER = server(2, {
   role: 'leader',
   electionTimer: null,
-  office: { sinceMs: 5, reason: 'Broker 1 closed its connections.' },
+  office: { sinceMs: 5, reason: 'The connection to broker 1 closed.' },
 });
 
 function groupOf(...servers: RaftServer[]): RaftGroup {
@@ -49,7 +49,7 @@ const headline = (...servers: RaftServer[]) => headlineOf(groupOf(...servers), S
 
 test("a partition's summary line says which broker is the leader, since when and why, or why there is no leader", () => {
   expect(headline(AWAY, LEADER, server(3))).toBe(
-    'Broker 2 has been the leader since 5 in term 7, because broker 1 closed its connections.',
+    'Broker 2 has been the leader since 5 in term 7, because the connection to broker 1 closed.',
   );
   const first = { ...LEADER, office: { sinceMs: 5 } };
   expect(headline(first, server(3))).toBe('Broker 2 has been the leader since 5 in term 7.');
@@ -143,7 +143,7 @@ test("a partition's Raft events are grouped into points on a timeline, and each 
   ]);
   expect(moments[3]!.servers[2]).toMatchObject({ term: 2, vote: 2 });
   expect(moments[2]!.words).toEqual([
-    'Broker 2 starts a pre-vote: broker 1 closed its connections.',
+    'Broker 2 starts a pre-vote: the connection to broker 1 closed.',
     'Broker 3 learns of an election in term 2, and votes for broker 2.',
   ]);
 });

@@ -55,7 +55,7 @@ test('the leadership history distinguishes a leader that closed its connections 
     formerLeader: 1,
     connection,
   });
-  const reason = 'Broker 1 closed its connections.';
+  const reason = 'The connection to broker 1 closed.';
   expect(endOfFirst([...LED, missed(49, 'closed'), ...OTHER_ELECTED])).toMatchObject({ reason });
   // Broker 1 closed a connection at 20 ms, but had reconnected before the election started. So the
   // closed connection must not be reported as the reason for the election.
@@ -63,6 +63,16 @@ test('the leadership history distinguishes a leader that closed its connections 
   expect(endOfFirst([...LED, ...silent, ...OTHER_ELECTED])).toMatchObject({
     reason: 'Broker 2 stopped hearing from broker 1.',
   });
+});
+
+test('a connection that closes after an election does not change its reason', () => {
+  const late = {
+    ...roles([900, 3, 'pre-candidate', 1, 'election-timeout'])[0]!,
+    formerLeader: 1,
+    connection: 'closed',
+  };
+  const events = [...LED, ...OTHER_ELECTED];
+  expect(endOfFirst([...events, late])).toEqual(endOfFirst(events));
 });
 
 test('the leadership history reports a crash if the leader restarted without a clean shutdown', () => {
