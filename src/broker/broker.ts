@@ -432,7 +432,11 @@ export class Broker implements LocalBroker {
     }
     const leader = await this.findLeader(id, tp);
     if (leader !== this.options.self) {
-      return this.remote(leader, this.options.transferMsMax).transferLeadership(tp, to, leaderEpoch);
+      return this.remote(leader, this.options.transferMsMax).transferLeadership(
+        tp,
+        to,
+        leaderEpoch,
+      );
     }
     return this.transferHere(tp, to, leaderEpoch);
   }

@@ -91,6 +91,14 @@ export function loginsOf(config: BrokerConfig): ReadonlySet<'certificate' | 'pas
   );
 }
 
+/** True if every listener for clients demands a password, a token or a certificate. */
+export function requiresLogin(config: BrokerConfig): boolean {
+  return [...listenersOf(config, 'http'), ...listenersOf(config, 'kafka')].every(
+    ({ protocol }) =>
+      authenticates(protocol) || (protocol === 'SSL' && config.sslClientAuth === 'required'),
+  );
+}
+
 /** Validates all listener settings. Throws a ConfigError with a one-sentence message. */
 export function checkListeners(config: BrokerConfig): void {
   const bindAddresses: BindAddress[] = [

@@ -31,11 +31,11 @@ export const PAGES: readonly PageEntry[] = [
     'Transactions',
     async () => (await import('./pages/topics-and-groups.ts')).Transactions,
   ),
-  page('/leaders', 'Leaders', async () => (await import('./pages/leaders.tsx')).Leaders),
+  page('/leaders', 'Leaders', async () => (await import('./pages/brokers-and-leaders.ts')).Leaders),
   page(
     '/topics/:topic/:partition',
     undefined,
-    async () => (await import('./pages/partition.tsx')).Partition,
+    async () => (await import('./pages/brokers-and-leaders.ts')).Partition,
   ),
   page('/access', 'Access', async () => (await import('./pages/access-control.tsx')).Access),
   page(
@@ -43,7 +43,11 @@ export const PAGES: readonly PageEntry[] = [
     undefined,
     async () => (await import('./pages/access-control.tsx')).User,
   ),
-  page('/brokers/:nodeId', undefined, async () => (await import('./pages/broker.tsx')).Broker),
+  page(
+    '/brokers/:nodeId',
+    undefined,
+    async () => (await import('./pages/brokers-and-leaders.ts')).Broker,
+  ),
   page('/learn', 'Learn', async () => (await import('./pages/raft-tutorial.tsx')).Learn),
 ];
 

@@ -19,6 +19,13 @@ export function showDeadLetters({ groupId, topic, count, bound }: DeadLetterCoun
   return `Group ${groupId} has ${amount} in ${topic}.`;
 }
 
+/** The CLI finds every dead-letter topic but the one that `parkIn` names. */
+export function listCommandOf({ groupId, groupType, topic }: DeadLetterSource): string {
+  const isFound = groupType === 'share' || topic === `${groupId}.parked`;
+  const option = isFound ? '' : `--topic ${topic}`;
+  return `npx flotilla group dead-letters list ${shellOperand(groupId, option)}`;
+}
+
 /**
  * Adds a notice about the dead letters to a group's findings. Brokers do not count them, so the
  * finding of a healthy queue advises checking for them. A count replaces that advice.
@@ -34,7 +41,7 @@ export function withDeadLetters(
       level: 'notice',
       text: showDeadLetters(one),
       next: 'Fix the cause, then retry or delete them.',
-      command: `npx flotilla group dead-letters list ${shellOperand(one.groupId)}`,
+      command: listCommandOf(one),
     }));
   const isFine = ({ level }: Finding): boolean => level === 'fine';
   const isCounted = counts.some(

@@ -279,5 +279,9 @@ export function transferLeadershipRequestFromWire(
   to: NodeId;
   leaderEpoch: number | undefined;
 } {
-  return { tp: partitionFromWire(wire), to: nodeIdOf(wire.to), leaderEpoch: wire.leaderEpoch || undefined };
+  return {
+    tp: partitionFromWire(wire),
+    to: nodeIdOf(wire.to),
+    leaderEpoch: wire.leaderEpoch || undefined,
+  };
 }

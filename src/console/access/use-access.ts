@@ -12,6 +12,9 @@ export interface AccessView {
   readonly known: Known | undefined;
   /** The list of users, or undefined if it is currently unavailable. */
   readonly users: Known['users'] | undefined;
+  /** False if `known` lacks the ACLs or the quotas, which is not the same as having none. */
+  readonly hasAcls: boolean;
+  readonly hasQuotas: boolean;
   /** The errors of the requests that failed. */
   readonly errors: readonly ViewError[];
 }
@@ -47,6 +50,8 @@ export function useAccess(): AccessView {
         }
       : undefined,
     users: users.value?.users,
+    hasAcls: acls.value !== undefined,
+    hasQuotas: quotas.value !== undefined,
     errors: views.flatMap(({ error }) => error ?? []),
   };
 }

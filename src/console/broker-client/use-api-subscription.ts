@@ -79,6 +79,8 @@ function sharedView(path: string | undefined, intervalMs: number): SharedView {
       };
     },
   };
+  // Another component of the same render may ask for it before `use` runs.
+  views.set(key, shared);
   return shared;
 }
 

@@ -1,5 +1,7 @@
 import type { BrokerDisk } from '../../api/views/brokers.ts';
+import { showTopicPartition } from '../../model/topic-partition.ts';
 import { Facts } from '../components/definition-list.tsx';
+import { partitionColumn } from '../components/partition-column.tsx';
 import { Show } from '../components/states.tsx';
 import { Table, type Column } from '../components/table.tsx';
 import { UserText } from '../components/untrusted-text.tsx';
@@ -12,7 +14,7 @@ type DiskView = Shown<BrokerDisk>;
 type Replica = DiskView['logs'][number];
 
 const COLUMNS: readonly Column<Replica>[] = [
-  { title: 'Partition', value: nameOf, weight: 3 },
+  partitionColumn(3),
   { title: 'Role', value: ({ isLeader }) => (isLeader ? 'leader' : 'follower'), weight: 1 },
   {
     title: 'Size',
@@ -31,7 +33,7 @@ export function Disk({ nodeId }: { readonly nodeId: string }) {
           <Facts
             of={{
               'Data directory': <UserText text={path} />,
-              Partitions: `${bytes(logs.reduce((sum, one) => sum + one.sizeBytes, 0))} in ${count(logs.length)}`,
+              Partitions: `${count(logs.length)}, with ${bytes(logs.reduce((sum, one) => sum + one.sizeBytes, 0))}`,
               ...(space === null
                 ? {}
                 : { 'Free disk space': `${bytes(space.available)} of ${bytes(space.size)}` }),
@@ -42,17 +44,13 @@ export function Disk({ nodeId }: { readonly nodeId: string }) {
             noun="partition"
             rows={largestFirst(logs)}
             columns={COLUMNS}
-            keyOf={nameOf}
+            keyOf={showTopicPartition}
             hrefOf={({ topic, partition }) => href`/topics/${topic}/${partition}`}
           />
         </>
       )}
     </Show>
   );
-}
-
-function nameOf({ topic, partition }: Replica): string {
-  return `${topic}/${partition}`;
 }
 
 function largestFirst(logs: readonly Replica[]): readonly Replica[] {

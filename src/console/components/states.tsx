@@ -30,6 +30,16 @@ export function Incomplete({ notice }: { readonly notice: string | undefined }) 
   );
 }
 
+export function missingHistory(
+  notAsked: readonly { readonly nodeId: number }[],
+): string | undefined {
+  const brokers = notAsked
+    .toSorted((a, b) => a.nodeId - b.nodeId)
+    .map(({ nodeId }) => `broker ${nodeId}`)
+    .join(' and ');
+  return brokers ? `The history of ${brokers} is missing.` : undefined;
+}
+
 export function Failure({ error }: { readonly error: ViewError }) {
   const isForbidden = error.name.endsWith('AUTHORIZATION_FAILED');
   return (

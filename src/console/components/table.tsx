@@ -40,6 +40,8 @@ export interface TableProps<Row> {
   /** The singular noun for a row, such as `partition`. If set, the table has a filter field. */
   readonly noun?: string;
   readonly empty?: ComponentChildren;
+  /** True if rows may be missing, so that their number is only a lower bound. */
+  readonly isPartial?: boolean;
   /** Shows only this many rows until the user asks for all. Sorting still covers all rows. */
   readonly rowsAtFirst?: number;
 }
@@ -107,7 +109,8 @@ export function Table<Row>(props: TableProps<Row>) {
             value={filter.value}
             onInput={({ currentTarget }) => (filter.value = currentTarget.value)}
           />
-          <span class="quiet" role="status">
+          <span class="quiet" role="status" hidden={props.isPartial && rows.length === 0}>
+            {props.isPartial && 'at least '}
             {matching.length === rows.length
               ? countOf(rows.length, noun)
               : `${count(matching.length)} of ${countOf(rows.length, noun)}`}

@@ -1,4 +1,5 @@
 /** Table columns shared by the pages of all group types. */
+import { partitionColumn } from '../components/partition-column.tsx';
 import { Sparkline } from '../components/sparkline.tsx';
 import type { Column } from '../components/table.tsx';
 import { Age } from '../components/time.tsx';
@@ -29,7 +30,7 @@ export function partitionColumns(
   ...more: Column<PartitionRow>[]
 ): readonly Column<PartitionRow>[] {
   return [
-    { title: 'Partition', value: nameOf, weight: 2 },
+    partitionColumn(2),
     {
       title: offsetTitle,
       value: ({ offset }) => offset,

@@ -1,6 +1,6 @@
 /** Lists a group's dead letters with their values and reasons, and retries or deletes them. */
 import { useSignal } from '@preact/signals';
-import { shellOperand } from '../../base/shell-quoting.ts';
+import { listCommandOf } from '../../api/views/dead-letter-count.ts';
 import { countOf } from '../../base/format-units.ts';
 import type { DeadLetter } from '../../client/dead-letters/formats.ts';
 import { Button } from '../components/button.tsx';
@@ -26,7 +26,7 @@ export function DeadLetters({
   refresh,
   choose,
 }: GroupLetters & { readonly choose: (choice: LetterChoice) => void }) {
-  const { groupId, topic } = queue;
+  const { topic } = queue;
   const shownMax = useSignal(SHOWN_FIRST);
   const letters = Array.isArray(found) ? found : [];
   const shown = letters.slice(0, shownMax.value);
@@ -68,8 +68,7 @@ export function DeadLetters({
       {counted?.bound && !missing && (
         <p class="quiet">
           This page reads the last {count(LAST_OFFSETS)} records of each partition. To list all dead
-          letters:{' '}
-          <Command line={`npx flotilla group dead-letters list ${shellOperand(groupId)}`} />
+          letters: <Command line={listCommandOf(queue)} />
         </p>
       )}
     </>

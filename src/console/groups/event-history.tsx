@@ -1,7 +1,7 @@
 /** A group's event history, newest first. */
 import { describeGroupEvent } from '../../api/views/format-group-event.ts';
 import { Button } from '../components/button.tsx';
-import { Show } from '../components/states.tsx';
+import { Incomplete, missingHistory, Show } from '../components/states.tsx';
 import { Time } from '../components/time.tsx';
 import { UserText } from '../components/untrusted-text.tsx';
 import { useView } from '../broker-client/use-api-subscription.ts';
@@ -17,11 +17,14 @@ export function Timeline({ groupId }: { readonly groupId: string }) {
   const shown = useSignal(SHOWN_FIRST);
   return (
     <Show view={history}>
-      {({ events }) => {
+      {({ events, notAsked }) => {
         const latest = events.toReversed();
-        if (latest.length === 0) return <p class="quiet">There is no history for this group.</p>;
+        const missing = missingHistory(notAsked);
+        if (latest.length === 0 && missing === undefined)
+          return <p class="quiet">There is no history for this group.</p>;
         return (
           <>
+            <Incomplete notice={missing} />
             <ol class="group-history">
               {latest.slice(0, shown.value).map((event, at) => (
                 <li key={`${event.atMs} ${latest.length - at}`} class={markOf(event)}>

@@ -2,7 +2,7 @@
 import type { ReadonlySignal } from '@preact/signals';
 import type { ComponentChildren } from 'preact';
 import type { GroupListing } from '../../api/group/requests.ts';
-import { Empty, Show, Incomplete } from '../components/states.tsx';
+import { Show, Incomplete } from '../components/states.tsx';
 import { Table, type Column } from '../components/table.tsx';
 import type { View } from '../broker-client/use-api-subscription.ts';
 import { href } from '../router.ts';
@@ -72,11 +72,12 @@ export function GroupsTable({ label, view, columns, sorted, children }: GroupsTa
           <Table
             label={label}
             noun="group"
+            isPartial={listed.unlisted !== undefined}
             rows={sorted(listed.groups)}
             columns={columns}
             keyOf={({ groupId }) => groupId}
             hrefOf={({ groupId }) => href`/groups/${groupId}`}
-            empty={<Empty>{listed.unlisted ? 'No other group was found.' : children}</Empty>}
+            empty={listed.unlisted ? 'No other group was found.' : children}
           />
         </>
       )}

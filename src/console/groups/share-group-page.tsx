@@ -9,7 +9,7 @@ import { Badge, type Tone } from '../components/badge.tsx';
 import { Button } from '../components/button.tsx';
 import { Command } from '../components/copyable-cli-command.tsx';
 import { Facts } from '../components/definition-list.tsx';
-import { Empty } from '../components/states.tsx';
+import { Empty, Incomplete } from '../components/states.tsx';
 import { Table, type Column } from '../components/table.tsx';
 import { UserText } from '../components/untrusted-text.tsx';
 import { count, duration } from '../format-values.ts';
@@ -37,6 +37,8 @@ export function Queue({ group }: { readonly group: GroupView }) {
   const ranges = partitions.flatMap(
     (one) => one.records?.map((range) => ({ ...range, name: nameOf(one) })) ?? [],
   );
+  // A partition without a leader reports no deliveries.
+  const isPartial = lag === null && partitions.length > 0;
   const held = new Map<string | null, number>();
   for (const one of ranges) held.set(one.memberId, (held.get(one.memberId) ?? 0) + sizeOf(one));
   const columns: readonly Column<MemberRow>[] = [
@@ -52,7 +54,7 @@ export function Queue({ group }: { readonly group: GroupView }) {
           State: <GroupState state={state} />,
           Members: count(members.length),
           Lag: count(lag),
-          Delayed: count(partitions.reduce((sum, { delayed = 0 }) => sum + delayed, 0)),
+          Delayed: `${isPartial ? 'at least ' : ''}${count(partitions.reduce((sum, { delayed = 0 }) => sum + delayed, 0))}`,
           'Attempts per record': count(rules?.attemptsMax),
           'Locks per partition': count(rules?.locksMax),
         }}
@@ -78,10 +80,13 @@ export function Queue({ group }: { readonly group: GroupView }) {
       </section>
       <section>
         <h2>Unfinished records</h2>
-        <Unfinished
-          ranges={ranges}
-          total={partitions.reduce((sum, { unfinished = 0 }) => sum + unfinished, 0)}
-        />
+        {isPartial && <Incomplete notice="Some partitions did not report their records." />}
+        {(ranges.length > 0 || !isPartial) && (
+          <Unfinished
+            ranges={ranges}
+            total={partitions.reduce((sum, { unfinished = 0 }) => sum + unfinished, 0)}
+          />
+        )}
       </section>
       <section>
         <h2>Reset offsets</h2>

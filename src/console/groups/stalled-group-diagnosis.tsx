@@ -1,6 +1,7 @@
 /** Shows the broker's explanation of why a group is not consuming. */
 import type { Finding } from '../../api/views/group-diagnostic-finding.ts';
 import { Command } from '../components/copyable-cli-command.tsx';
+import { missingHistory } from '../components/states.tsx';
 import { now } from '../components/time.tsx';
 import { UserText } from '../components/untrusted-text.tsx';
 import { nameOf, type ExplanationView } from './response-types.ts';
@@ -24,10 +25,7 @@ export function Findings({ findings, notAsked }: Pick<ExplanationView, 'findings
       {notAsked.length > 0 && (
         <li class="notice">
           <Sign level="notice" />
-          <p>
-            Broker {notAsked.map(({ nodeId }) => nodeId).join(', ')} could not be reached, so its
-            part of this group's history is missing.
-          </p>
+          <p>{missingHistory(notAsked)}</p>
         </li>
       )}
     </ul>

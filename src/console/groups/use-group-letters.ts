@@ -1,5 +1,5 @@
 import { useSignal } from '@preact/signals';
-import { useEffect } from 'preact/hooks';
+import { useEffect, useRef } from 'preact/hooks';
 import type { DeadLetterCount, DeadLetterSource } from '../../api/views/dead-letter-count.ts';
 import { decompressBatch } from '../../client/codecs/batch-compression.ts';
 import { parkedTopicOf } from '../../client/consumer/retries/retry-headers.ts';
@@ -12,6 +12,7 @@ import type { BrokerError } from '../../model/errors.ts';
 import { topicNameFault } from '../../model/topic-partition.ts';
 import { connection } from '../broker-client/broker-connection.ts';
 import { useView, type ViewError } from '../broker-client/use-api-subscription.ts';
+import { useDeadLetters } from '../overview/use-dead-letters.ts';
 import type { TopicView } from '../topics/response-types.ts';
 import type { GroupView } from './response-types.ts';
 import { partitionsIn, unavailableNotice } from '../../api/views/unavailable-partitions.ts';
@@ -26,6 +27,8 @@ export interface GroupLetters {
   /** The dead letters, newest first. Undefined while they are loading. */
   readonly found: DeadLetter[] | ViewError | undefined;
   readonly count: DeadLetterCount | undefined;
+  /** The dead letters in the group's other topics, after a change of `parkIn`. */
+  readonly others: readonly DeadLetterCount[];
   /** Names the partitions that could not be read. */
   readonly missing: string | undefined;
   readonly refresh: () => void;
@@ -40,7 +43,11 @@ export function useGroupLetters(
   groupId: string,
   group: GroupView | 'missing' | undefined,
 ): GroupLetters | undefined {
-  const queue = group && queueOf(groupId, group);
+  const counted = useDeadLetters(groupId).filter((one) => one.count !== undefined);
+  // The list stays on its topic when the last dead letter there is settled.
+  const parkIn = useRef<string | undefined>(undefined);
+  parkIn.current = counted[0]?.topic ?? parkIn.current;
+  const queue = group && queueOf(groupId, group, parkIn.current);
   const view = useView<TopicView>(queue && `/v1/topics/${queue.topic}`, INTERVAL_MS).value;
   const partitions = view.value?.partitions;
   const ends = partitions?.map(({ endOffset }) => endOffset).join();
@@ -79,13 +86,18 @@ export function useGroupLetters(
     missing: unavailableNotice(skipped),
     found,
     count,
+    others: counted.filter(({ topic }) => topic !== queue.topic),
     refresh: () => void (refreshCount.value += 1),
   };
 }
 
-function queueOf(groupId: string, group: GroupView | 'missing'): GroupLetters['queue'] | undefined {
+function queueOf(
+  groupId: string,
+  group: GroupView | 'missing',
+  parkIn = parkedTopicOf(groupId),
+): GroupLetters['queue'] | undefined {
   const isShare = group !== 'missing' && group.type === 'share';
-  const topic = isShare ? group.rules?.deadLetterTopic : parkedTopicOf(groupId);
+  const topic = isShare ? group.rules?.deadLetterTopic : parkIn;
   if (!topic || topicNameFault(topic) !== undefined) return undefined;
   return { groupId, groupType: isShare ? 'share' : 'consumer', topic, decompress: decompressBatch };
 }

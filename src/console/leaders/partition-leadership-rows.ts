@@ -57,7 +57,7 @@ export function isIn(state: MapState, { leader, replicas, inSync, target }: MapR
     case 'no-leader':
       return leader === null;
     case 'under-replicated':
-      return inSync.length < replicas.length;
+      return leader !== null && inSync.length < replicas.length;
     case 'moving':
       return target !== undefined;
     case 'not-preferred':
@@ -106,6 +106,4 @@ export function brokersOf(
   return Array.from(statuses, ([id, status]) => ({ id, status })).toSorted((a, b) => a.id - b.id);
 }
 
-export function nameOf({ topic, partition }: MapRow): string {
-  return `${topic}/${partition}`;
-}
+export { showTopicPartition as nameOf } from '../../model/topic-partition.ts';

@@ -1,12 +1,23 @@
 /** The top of the leadership map: the balance of the whole cluster, and the latest changes. */
+import { useSignal } from '@preact/signals';
 import { useMemo } from 'preact/hooks';
+import {
+  CANNOT_RETURN,
+  planPreferredLeaders,
+  type LeaderMove,
+} from '../../api/views/preferred-leaders.ts';
 import { countOf } from '../../base/format-units.ts';
+import { useRights } from '../broker-client/cluster-permissions.ts';
+import { blockedReason } from '../broker-client/permission-denied-reasons.ts';
 import { Badge } from '../components/badge.tsx';
+import { Button } from '../components/button.tsx';
+import { Command } from '../components/copyable-cli-command.tsx';
 import { now } from '../components/time.tsx';
 import { count, dateTime, duration } from '../format-values.ts';
 import { href } from '../router.ts';
 import { balanceOf, type Balance } from './balance.ts';
 import { groupChanges, type Changes, type LeaderChange } from './leader-changes.ts';
+import { MoveLeaders } from './move-leaders.tsx';
 import { nameOf, type MapBroker, type MapRow } from './partition-leadership-rows.ts';
 
 const GROUPS_MAX = 3;
@@ -35,6 +46,7 @@ export function Summary({ rows, brokers, changes }: SummaryProps) {
           {balance !== undefined && describeBalance(balance, brokers.length)}
           {brokers.map(({ id, status }) => status && ` Broker ${id} is ${status}.`)}
         </p>
+        <Restore rows={rows} brokers={brokers} isUneven={balance?.isBalanced === false} />
       </section>
       <section aria-label="Leader changes">
         <h2>
@@ -42,7 +54,7 @@ export function Summary({ rows, brokers, changes }: SummaryProps) {
           {older > 0 && <span class="quiet">{count(older)} more not listed</span>}
         </h2>
         {groups.length === 0 ? (
-          <p class="quiet">None since you opened this page.</p>
+          <p class="quiet">None seen since you opened this page.</p>
         ) : (
           <ul>
             {groups.slice(0, GROUPS_MAX).map((group) => (
@@ -52,6 +64,54 @@ export function Summary({ rows, brokers, changes }: SummaryProps) {
         )}
       </section>
     </div>
+  );
+}
+
+function Restore({
+  rows,
+  brokers,
+  isUneven,
+}: Omit<SummaryProps, 'changes'> & { readonly isUneven: boolean }) {
+  const rights = useRights()?.cluster;
+  const chosen = useSignal<readonly LeaderMove[] | undefined>(undefined);
+  const draining = brokers.filter(({ status }) => status === 'draining').map(({ id }) => id);
+  const { moves, blocked } = planPreferredLeaders(rows, draining);
+  const byName = chosen.value && new Map(rows.map((row) => [nameOf(row), row]));
+  const command = 'npx flotilla partition restore-leaders';
+  return (
+    <>
+      {moves.length > 0 && (
+        <p>
+          <Button
+            whyNot={blockedReason('alter', 'cluster', rights, command)}
+            onClick={() => (chosen.value = moves)}
+          >
+            Restore {countOf(moves.length, 'preferred leader')}
+          </Button>
+        </p>
+      )}
+      {blocked > 0 && (
+        <p class="quiet">
+          {countOf(blocked, 'leadership')} cannot be restored now: {CANNOT_RETURN}.
+        </p>
+      )}
+      {isUneven && moves.length + blocked === 0 && (
+        <p>
+          The preferred leaders are uneven too. To spread them:{' '}
+          <Command line="npx flotilla cluster balance" />
+        </p>
+      )}
+      {chosen.value && (
+        <MoveLeaders
+          title={`Restore ${countOf(chosen.value.length, 'preferred leader')}?`}
+          moves={chosen.value}
+          epochOf={(move) => byName!.get(nameOf(move))?.term}
+          onClose={() => (chosen.value = undefined)}
+        >
+          This also undoes the moves that operators have made.
+        </MoveLeaders>
+      )}
+    </>
   );
 }
 

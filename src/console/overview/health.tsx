@@ -1,6 +1,7 @@
 import type { ComponentChild } from 'preact';
 import { countOf } from '../../base/format-units.ts';
 import { Command } from '../components/copyable-cli-command.tsx';
+import { Explanation } from '../components/setting-description.tsx';
 import { UserText } from '../components/untrusted-text.tsx';
 import { link } from '../broker-client/broker-connection.ts';
 import type { ClusterView } from '../response-types.ts';
@@ -81,7 +82,9 @@ function Reason({
 }) {
   return (
     <li>
-      <span>{reason}</span>
+      <span>
+        <Explanation text={reason} />
+      </span>
       {command ? <Command line={command} /> : null}
     </li>
   );
@@ -116,7 +119,8 @@ function WarningRow({ warning: { text, page, command } }: { readonly warning: Wa
   return (
     <li>
       <span>
-        <UserText text={text} />
+        {/* A warning with a page holds names that clients chose, and a backtick may be one of them. */}
+        {page ? <UserText text={text} /> : <Explanation text={text} />}
       </span>
       {command ? <Command line={command} /> : null}
       {page && <a href={`#/${page.map(encodeURIComponent).join('/')}`}>Details</a>}

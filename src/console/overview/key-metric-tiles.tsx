@@ -11,6 +11,8 @@ import { throughputOf } from './throughput.ts';
 import { diskUsed, percent, versionsOf } from './warnings.ts';
 import { isLagUnknown, knownLag, showPartialLag } from '../../api/views/unknown-lag.ts';
 
+const NOT_KNOWN = 'Not known yet';
+
 function Tile({
   title,
   value,
@@ -37,15 +39,16 @@ export function Tiles() {
   const { bytesIn, bytesOut, commitMs, latency, now } = throughputOf(
     brokers?.flatMap(({ traffic }) => (traffic == null ? [] : [traffic])) ?? [],
   );
-  const rate = (value: number): string => (brokers === undefined ? UNKNOWN : bytesPerSecond(value));
+  // The traffic of a broker that did not answer is missing from the sums.
+  const bound = brokers?.every(({ traffic }) => traffic != null) ? '' : 'at least ';
+  const rate = (value: number): string =>
+    brokers === undefined ? UNKNOWN : `${bound && '≥ '}${bytesPerSecond(value)}`;
+  const records = (value: number): string =>
+    brokers === undefined ? NOT_KNOWN : `${bound}${countOf(Math.round(value), 'record')}/s`;
   return (
     <>
       <section class="tiles charts" aria-label="The last minute">
-        <Tile
-          title="Produced"
-          value={rate(now.bytesIn)}
-          more={`${countOf(Math.round(now.recordsIn), 'record')}/s`}
-        >
+        <Tile title="Produced" value={rate(now.bytesIn)} more={records(now.recordsIn)}>
           <Chart
             values={bytesIn}
             format={bytesPerSecond}
@@ -53,11 +56,7 @@ export function Tiles() {
             label="Bytes produced per second in the last minute"
           />
         </Tile>
-        <Tile
-          title="Consumed"
-          value={rate(now.bytesOut)}
-          more={`${countOf(Math.round(now.recordsOut), 'record')}/s`}
-        >
+        <Tile title="Consumed" value={rate(now.bytesOut)} more={records(now.recordsOut)}>
           <Chart
             values={bytesOut}
             format={bytesPerSecond}
@@ -70,7 +69,9 @@ export function Tiles() {
           value={latency === undefined ? UNKNOWN : milliseconds(latency.meanMs)}
           more={
             latency === undefined
-              ? 'No writes in the last minute'
+              ? bound
+                ? NOT_KNOWN
+                : 'No writes in the last minute'
               : `max ${milliseconds(latency.maxMs)}`
           }
         >
@@ -112,7 +113,11 @@ function Versions({ brokers }: BrokersView) {
     <Tile
       title="Version"
       value={versionsOf(brokers).join(', ') || UNKNOWN}
-      more={`on ${count(reporting)} of ${countOf(brokers.length, 'broker')}`}
+      more={
+        reporting === 0
+          ? NOT_KNOWN
+          : `on ${count(reporting)} of ${countOf(brokers.length, 'broker')}`
+      }
     />
   );
 }
@@ -132,7 +137,7 @@ function HighestLag() {
           groups?.length === 0 && !isPartial ? (
             'No consumer groups'
           ) : (
-            'Not known yet'
+            NOT_KNOWN
           )
         ) : (
           <>
@@ -155,7 +160,13 @@ function Moves() {
     <Tile
       title="Moving partitions"
       value={count(moves?.count)}
-      more={first === undefined ? 'None in progress' : `${first.topic}/${first.partition}${done}`}
+      more={
+        first === undefined
+          ? moves
+            ? 'None in progress'
+            : NOT_KNOWN
+          : `${first.topic}/${first.partition}${done}`
+      }
     />
   );
 }

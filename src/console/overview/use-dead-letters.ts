@@ -7,15 +7,15 @@ const INTERVAL_MS = 15_000;
 
 /**
  * Returns the dead letter counts, which are refreshed periodically. The list is empty until the
- * first count is complete.
+ * first count is complete. With `groupId`, it has only that consumer group's.
  */
-export function useDeadLetters(): readonly OverviewCount[] {
+export function useDeadLetters(groupId?: string): readonly OverviewCount[] {
   const counts = useSignal<readonly OverviewCount[]>([]);
   const broker = connection.value;
   useEffect(() => {
     if (broker === undefined) return undefined;
     const counter = import('./dead-letter-counter.ts').then(
-      ({ DeadLetterCounter }) => new DeadLetterCounter(broker),
+      ({ DeadLetterCounter }) => new DeadLetterCounter(broker, groupId),
     );
     let isActive = true;
     let timer: ReturnType<typeof setTimeout> | undefined;
@@ -32,6 +32,6 @@ export function useDeadLetters(): readonly OverviewCount[] {
       isActive = false;
       clearTimeout(timer);
     };
-  }, [broker, counts]);
+  }, [broker, groupId, counts]);
   return counts.value;
 }

@@ -4,11 +4,7 @@ import { countOf } from '../../base/format-units.ts';
 import type { BrokerRow } from '../response-types.ts';
 import { bytes } from '../format-values.ts';
 import type { TransactionRow } from '../transactions/response-types.ts';
-import {
-  showDeadLetters,
-  type DeadLetterCount,
-  type DeadLetterSource,
-} from '../../api/views/dead-letter-count.ts';
+import { showDeadLetters, type DeadLetterCount } from '../../api/views/dead-letter-count.ts';
 import {
   isLagUnknown,
   knownLag,
@@ -23,8 +19,10 @@ export interface Warning {
   readonly command?: string;
 }
 
-/** Has no count if the dead-letter topic could not be read. */
-export type OverviewCount = DeadLetterCount | (DeadLetterSource & { readonly count?: undefined });
+/** Has no count if the dead-letter topic could not be found or read. */
+export type OverviewCount =
+  | DeadLetterCount
+  | { readonly groupId: string; readonly count?: undefined };
 
 interface WarningSources {
   readonly brokers: readonly Pick<BrokerRow, 'nodeId' | 'disk' | 'version'>[];
@@ -56,7 +54,7 @@ export function warningsOf({
     ...transactions
       .filter(({ isOverdue }) => isOverdue)
       .map(({ text }) => ({ text, page: ['transactions'] })),
-    ...deadLetters.filter(({ count }) => count !== 0).map(deadLetterWarning),
+    ...deadLetters.map(deadLetterWarning),
     ...versionWarning(brokers),
     ...[missingGroups, unknownLagNotice(groups)].flatMap((text) =>
       text === undefined ? [] : { text, page: ['groups'] },
@@ -89,7 +87,7 @@ function diskWarning(broker: WarningSources['brokers'][number]): Warning[] {
 function deadLetterWarning(letters: OverviewCount): Warning {
   const text =
     letters.count === undefined
-      ? `The dead letters of group ${letters.groupId} were not counted, because ${letters.topic} cannot be read now.`
+      ? `The dead letters of group ${letters.groupId} could not be counted yet.`
       : showDeadLetters(letters);
   return { text, page: ['groups', letters.groupId] };
 }

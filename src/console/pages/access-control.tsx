@@ -20,7 +20,7 @@ import { href } from '../router.ts';
 export { User } from './user.tsx';
 
 export function Access() {
-  const { known, users, errors } = useAccess();
+  const { known, users, hasAcls, hasQuotas, errors } = useAccess();
   const rights = useRights()?.cluster;
   const open = useSignal<'user' | 'rule' | undefined>(undefined);
   const onClose = (): void => void (open.value = undefined);
@@ -48,7 +48,9 @@ export function Access() {
       {known === undefined ? (
         <Loading />
       ) : (
-        errors.length < 3 && <AccessTabs known={known} rights={rights} />
+        errors.length < 3 && (
+          <AccessTabs {...{ known, rights, hasQuotas }} hasUsers={hasAcls && users !== undefined} />
+        )
       )}
     </>
   );
@@ -76,8 +78,12 @@ const BY_NAME = new Intl.Collator('en', { numeric: true });
 function AccessTabs({
   known,
   rights,
+  hasUsers,
+  hasQuotas,
 }: {
   readonly known: Known;
+  readonly hasUsers: boolean;
+  readonly hasQuotas: boolean;
   readonly rights: readonly string[] | undefined;
 }) {
   const users = (): readonly Person[] =>
@@ -90,30 +96,32 @@ function AccessTabs({
           {
             id: 'users',
             label: 'Users',
-            content: () => (
-              <>
-                <Trusted principal="User:ANONYMOUS" />
-                <Table
-                  label="Users"
-                  noun="user"
-                  rows={users()}
-                  columns={COLUMNS}
-                  keyOf={({ principal }) => principal}
-                  hrefOf={({ principal }) => href`/access/${principal}`}
-                  empty="There are no users with a password, and no permissions."
-                />
-              </>
-            ),
+            content: () =>
+              hasUsers && (
+                <>
+                  <Trusted principal="User:ANONYMOUS" />
+                  <Table
+                    label="Users"
+                    noun="user"
+                    rows={users()}
+                    columns={hasQuotas ? COLUMNS : COLUMNS.slice(0, -1)}
+                    keyOf={({ principal }) => principal}
+                    hrefOf={({ principal }) => href`/access/${principal}`}
+                    empty="There are no users with a password, and no permissions."
+                  />
+                </>
+              ),
           },
           {
             id: 'limits',
             label: 'Quotas',
-            content: () => (
-              <Limits
-                quotas={known.quotas}
-                whyNot={blockedReason('alter-configs', 'cluster', rights)}
-              />
-            ),
+            content: () =>
+              hasQuotas && (
+                <Limits
+                  quotas={known.quotas}
+                  whyNot={blockedReason('alter-configs', 'cluster', rights)}
+                />
+              ),
           },
         ]}
       />

@@ -94,7 +94,7 @@ export function Group({ groupId }: { readonly groupId: string }) {
   const explanation = useView<ExplanationView>(`${path}/explain`, 3000);
   const isMissing = view.value.error?.name === 'GROUP_ID_NOT_FOUND';
   const letters = useGroupLetters(groupId, isMissing ? 'missing' : view.value.value);
-  const counts = letters?.count ? [letters.count] : [];
+  const counts = letters?.count ? [letters.count, ...letters.others] : [];
   const hasLetters = (letters?.count?.count ?? 0) > 0;
   // The section moves while a retry runs, so it cannot hold the dialog.
   const chosen = useSignal<LetterChoice | undefined>(undefined);

@@ -18,7 +18,7 @@ export function Groups() {
     <>
       <h1>Groups</h1>
       <GroupsTable label="Groups" view={groups} columns={COLUMNS} sorted={byName}>
-        There are no consumer groups yet. To create one:
+        There are no consumer groups yet, or none that you may see. To create one:
         <Command line="npx flotilla consume TOPIC -g my-group" />
       </GroupsTable>
     </>

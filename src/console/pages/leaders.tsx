@@ -3,6 +3,7 @@ import { useMemo } from 'preact/hooks';
 import type { LeaderMap } from '../../api/views/partition-leader-map.ts';
 import { countOf } from '../../base/format-units.ts';
 import { Badge, type Tone } from '../components/badge.tsx';
+import { partitionColumn } from '../components/partition-column.tsx';
 import { Empty, Show } from '../components/states.tsx';
 import { Table, type Column } from '../components/table.tsx';
 import { now } from '../components/time.tsx';
@@ -23,7 +24,7 @@ import {
 import { useView } from '../broker-client/use-api-subscription.ts';
 import type { ClusterView } from '../response-types.ts';
 import { href, parameter, setParameter } from '../router.ts';
-import { count } from '../format-values.ts';
+import { count, UNKNOWN } from '../format-values.ts';
 import '../leaders/leaders.css';
 
 const ROWS_AT_FIRST = 40;
@@ -65,11 +66,7 @@ function LeadershipMap({ map }: { readonly map: LeaderMap }) {
     [named, state, recent],
   );
   if (all.length === 0) {
-    return (
-      <Empty>
-        There are no partitions yet. Create a topic: <code>npx flotilla topic create orders</code>
-      </Empty>
-    );
+    return <Empty>There are no partitions yet, or none that you may see.</Empty>;
   }
   return (
     <section class="leaders">
@@ -102,7 +99,7 @@ function LeadershipMap({ map }: { readonly map: LeaderMap }) {
         label="Partitions"
         rows={shown}
         rowsAtFirst={ROWS_AT_FIRST}
-        columns={COLUMNS}
+        columns={registered ? COLUMNS : WITHOUT_LAG}
         keyOf={nameOf}
         hrefOf={({ topic: name, partition }) => href`/topics/${name}/${partition}`}
         empty="No partitions match the filters."
@@ -159,7 +156,7 @@ function States({
 }
 
 const COLUMNS: readonly Column<MapRow>[] = [
-  { title: 'Partition', value: nameOf, weight: 4.6 },
+  partitionColumn(4.6),
   { title: 'Leader', value: ({ leader }) => leader, isNumber: true, weight: 1.8 },
   { title: 'Epoch', value: ({ term }) => term, isNumber: true, isExtra: true },
   {
@@ -171,11 +168,17 @@ const COLUMNS: readonly Column<MapRow>[] = [
   {
     title: 'In sync',
     value: ({ inSync }) => inSync.length,
-    cell: ({ inSync, replicas }) => `${inSync.length} of ${replicas.length}`,
+    cell: ({ leader, inSync, replicas }) =>
+      leader === null ? UNKNOWN : `${inSync.length} of ${replicas.length}`,
     isNumber: true,
     isExtra: true,
   },
-  { title: 'Lag', value: ({ lag }) => lag, isNumber: true, isExtra: true },
+  {
+    title: 'Lag',
+    value: ({ leader, lag }) => (leader === null ? null : lag),
+    isNumber: true,
+    isExtra: true,
+  },
   {
     title: 'State',
     value: (row) => labelOf(stateOf(row)),
@@ -183,6 +186,9 @@ const COLUMNS: readonly Column<MapRow>[] = [
     weight: 2.6,
   },
 ];
+
+/** Only a user who may describe the cluster is told the lag. */
+const WITHOUT_LAG = COLUMNS.filter(({ title }) => title !== 'Lag');
 
 function State({ row }: { readonly row: MapRow }) {
   const state = stateOf(row);

@@ -2,13 +2,14 @@
 import { useMemo } from 'preact/hooks';
 import type { RaftGroup } from '../../api/views/raft-group.ts';
 import { isOwnTopic, METADATA_TOPIC } from '../../model/topic-partition.ts';
-import { Empty, Show } from '../components/states.tsx';
+import { Empty, Incomplete, missingHistory, Show } from '../components/states.tsx';
 import { UserText } from '../components/untrusted-text.tsx';
 import { useView } from '../broker-client/use-api-subscription.ts';
 import { clockText } from '../raft-live/format-timestamp.ts';
-import { headlineOf } from '../raft-live/leader-summary.ts';
+import { headlineOf, withLiveLeader } from '../raft-live/leader-summary.ts';
 import { leaderOf, pictureOfGroup } from '../raft-live/live-diagram.ts';
 import { LiveRing } from '../raft-live/animated-replica-diagram.tsx';
+import { MoveLeadership } from '../raft-live/move-leadership.tsx';
 import type { HistoryPoint } from '../raft-live/partition-history-timeline.ts';
 import { Leaderships, Messages, Replicas } from '../raft-live/tables.tsx';
 import { Moments, Timeline } from '../raft-live/partition-history-slider.tsx';
@@ -50,9 +51,14 @@ export function Partition({
           </a>
         )}
       </nav>
-      <h1>
-        <UserText text={topic} />/<UserText text={partition} />
-      </h1>
+      <header class="topic-head">
+        <div>
+          <h1>
+            <UserText text={topic} />/<UserText text={partition} />
+          </h1>
+        </div>
+        {value !== undefined && !isGone && <MoveLeadership group={value} />}
+      </header>
       {!isNumber && <Empty>A partition is identified by a number, starting at 0.</Empty>}
       {isGone && (
         <Empty>
@@ -69,7 +75,8 @@ export function Partition({
 function Group({ group, path }: { readonly group: RaftGroup; readonly path: string }) {
   const term = leaderOf(group)?.term ?? 0;
   const members = group.servers.map(({ nodeId }) => nodeId);
-  const { moments, leaderships, notAsked } = useHistory(path, { term, members });
+  const { moments, notAsked, ...history } = useHistory(path, { term, members });
+  const leaderships = withLiveLeader(history.leaderships, group);
   const at = historyPointAt(moments, parameter('at'));
   const moment = moments[at];
   const onMove = (next: number): void =>
@@ -97,13 +104,8 @@ function Group({ group, path }: { readonly group: RaftGroup; readonly path: stri
       </section>
       <section>
         <h2>Leader history</h2>
-        <Leaderships leaderships={leaderships} />
-        {notAsked.length > 0 && (
-          <p class="quiet">
-            The history of {notAsked.map(({ nodeId }) => `broker ${nodeId}`).join(' and ')} is
-            missing.
-          </p>
-        )}
+        <Leaderships leaderships={leaderships} currentTerm={term} />
+        <Incomplete notice={missingHistory(notAsked)} />
       </section>
       <Messages messages={group.messages} />
     </>

@@ -64,7 +64,7 @@ function TopicTable({ topics }: { readonly topics: readonly TopicSummary[] }) {
         hrefOf={({ name }) => href`/topics/${name}`}
         empty={
           <>
-            There are no topics yet.
+            There are no topics yet, or none that you may see.
             <Command line="npx flotilla topic create orders" />
           </>
         }

@@ -4,7 +4,7 @@ import { useMemo } from 'preact/hooks';
 import { countOf } from '../../base/format-units.ts';
 import { showPartitions } from '../../api/views/group-diagnostic-finding.ts';
 import { Badge, type Tone } from '../components/badge.tsx';
-import { Empty, Show } from '../components/states.tsx';
+import { Incomplete, Show } from '../components/states.tsx';
 import { Table, type Column } from '../components/table.tsx';
 import { nameOf } from '../groups/response-types.ts';
 import { useView } from '../broker-client/use-api-subscription.ts';
@@ -107,14 +107,19 @@ export function Transactions() {
         {(shown) => (
           <>
             <Overdue rows={shown.transactions} />
-            <Missing {...shown} />
+            <Incomplete notice={missingIn(shown)} />
             <Table
               label="Open transactions"
               noun="transaction"
+              isPartial={missingIn(shown) !== undefined}
               rows={shown.transactions}
               columns={columns}
               keyOf={keyOf}
-              empty={<Empty>There are no open transactions.</Empty>}
+              empty={
+                missingIn(shown)
+                  ? 'It is not known whether any transactions are open.'
+                  : 'There are no open transactions.'
+              }
             />
           </>
         )}
@@ -126,7 +131,11 @@ export function Transactions() {
   );
 }
 
-function Missing({ omitted, notAsked, coordinatorsProblem }: TransactionsView) {
+function missingIn({
+  omitted,
+  notAsked,
+  coordinatorsProblem,
+}: TransactionsView): string | undefined {
   const sentences = [
     ...(omitted > 0 ? [`The list omits ${countOf(omitted, 'newer transaction')}.`] : []),
     ...notAsked.map(({ nodeId }) => `The partitions that broker ${nodeId} leads are missing.`),
@@ -134,5 +143,5 @@ function Missing({ omitted, notAsked, coordinatorsProblem }: TransactionsView) {
       ? []
       : [`The transactional ids are missing: ${coordinatorsProblem}`]),
   ];
-  return sentences.length === 0 ? null : <p class="stale">{sentences.join(' ')}</p>;
+  return sentences.join(' ') || undefined;
 }

@@ -18,7 +18,7 @@ import { useRights } from '../broker-client/cluster-permissions.ts';
 import { WILDCARD } from '../../model/acl.ts';
 
 export function User({ principal }: { readonly principal: string }) {
-  const { known, users, errors } = useAccess();
+  const { known, users, hasAcls, hasQuotas, errors } = useAccess();
   const rights = useRights()?.cluster;
   const [error] = errors;
   return (
@@ -37,7 +37,7 @@ export function User({ principal }: { readonly principal: string }) {
           <Details
             person={personOf(principal, known)}
             hasUsers={users !== undefined}
-            rights={rights}
+            {...{ hasAcls, hasQuotas, rights }}
           />
         )
       )}
@@ -48,11 +48,15 @@ export function User({ principal }: { readonly principal: string }) {
 function Details({
   person,
   hasUsers,
+  hasAcls,
+  hasQuotas,
   rights,
 }: {
   readonly person: Person;
   /** False if the users could not be listed, so that the password is unknown. */
   readonly hasUsers: boolean;
+  readonly hasAcls: boolean;
+  readonly hasQuotas: boolean;
   readonly rights: readonly string[] | undefined;
 }) {
   const { principal, quotas } = person;
@@ -62,8 +66,8 @@ function Details({
     <>
       <Trusted principal={principal} />
       {hasUsers && <Password person={person} mayNot={mayNot} />}
-      <Permissions person={person} mayNot={mayNot} />
-      {user !== undefined && (
+      {hasAcls && <Permissions person={person} mayNot={mayNot} />}
+      {hasQuotas && user !== undefined && (
         <section>
           <h2>Quotas</h2>
           <Limits

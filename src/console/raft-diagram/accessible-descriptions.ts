@@ -42,6 +42,8 @@ export function nameOf({ servers }: RaftPicture, id: number): string {
 
 export function describeServer(server: ServerPicture, picture: RaftPicture): string {
   const { log, followers = [], term, timer } = server;
+  // Entries that are shown one by one are numbered from 1, as in the Raft paper. Offsets are not.
+  const first = log?.entries === undefined ? 0 : 1;
   const parts = [
     `Server ${server.name}: ${roleLabel(server)}`,
     term === undefined ? '' : `term ${term}`,
@@ -50,7 +52,7 @@ export function describeServer(server: ServerPicture, picture: RaftPicture): str
     log === undefined ? '' : describeLog(log),
     ...followers.map(
       ({ id, match, next }) =>
-        `server ${nameOf(picture, id)} matches up to ${showCount(match)}, next is ${showCount(next)}`,
+        `server ${nameOf(picture, id)} matches up to ${showCount(match)}, next is ${showCount(next + first)}`,
     ),
   ];
   return `${parts.filter((part) => part !== '').join(', ')}.`;

@@ -1,4 +1,5 @@
 /** Summarizes a partition in one sentence: which broker leads it, since when, and why. */
+import type { Leadership } from '../../api/views/history.ts';
 import type { RaftGroup } from '../../api/views/raft-group.ts';
 import { leaderOf } from './live-diagram.ts';
 
@@ -18,6 +19,22 @@ export function headlineOf(group: RaftGroup, timeOf: (ms: number) => string): He
   return { hasLeader: true, text: `${led}${why}.` };
 }
 
+/** Adds the current leader to a history that lacks it. A silent broker delays the history. */
+export function withLiveLeader(
+  leaderships: readonly Leadership[],
+  group: RaftGroup,
+): readonly Leadership[] {
+  const { nodeId = 0, term = 0, office } = leaderOf(group) ?? {};
+  if (!office || term <= (leaderships.at(-1)?.term ?? 0)) return leaderships;
+  const { sinceMs, reason } = office;
+  return [
+    ...leaderships.map((one) =>
+      one.untilMs == null && one.term === term - 1 ? { ...one, untilMs: sinceMs, reason } : one,
+    ),
+    { nodeId, term, fromMs: sinceMs, untilMs: undefined, reason: undefined },
+  ];
+}
+
 /** Turns a sentence into a clause: `Broker 1 was stopped.` becomes `broker 1 was stopped`. */
 export function clauseOf(sentence: string): string {
   return sentence.charAt(0).toLowerCase() + sentence.slice(1).replace(/\.$/, '');
@@ -25,8 +42,9 @@ export function clauseOf(sentence: string): string {
 
 function withoutLeader({ servers }: RaftGroup): string {
   const away = servers.filter(({ isReachable }) => !isReachable).length;
+  // The replicas that this broker cannot reach may have a leader among themselves.
   if (away * 2 >= servers.length) {
-    return `There is no leader: ${away} of ${servers.length} replicas cannot be reached, and a leader needs a majority.`;
+    return `No leader was found: ${away} of ${servers.length} replicas cannot be reached, and a leader needs a majority.`;
   }
   const candidate = servers.find(
     (server) => server.isReachable && server.role.endsWith('candidate'),

@@ -120,8 +120,14 @@ const LEADERSHIPS_SHOWN = 50;
  * Lists the leadership changes as sentences, because a table would truncate their reasons on small
  * screens.
  */
-export function Leaderships({ leaderships }: { readonly leaderships: readonly Leadership[] }) {
-  if (leaderships.length === 0) return <Empty>There is no history for this partition.</Empty>;
+export function Leaderships({
+  leaderships,
+  currentTerm,
+}: {
+  readonly leaderships: readonly Leadership[];
+  readonly currentTerm: number;
+}) {
+  if (leaderships.length === 0) return <Empty>No history is available.</Empty>;
   return (
     <ol class="leaderships" reversed start={leaderships.length}>
       {leaderships
@@ -130,7 +136,8 @@ export function Leaderships({ leaderships }: { readonly leaderships: readonly Le
         .map(({ nodeId, term, fromMs, untilMs, reason }) => (
           <li key={term}>
             <span class="quiet">
-              {clockText(fromMs)} – {untilMs == null ? 'now' : clockText(untilMs)}
+              {clockText(fromMs)} –{' '}
+              {untilMs == null ? (term === currentTerm ? 'now' : 'unknown') : clockText(untilMs)}
             </span>
             <span>
               <b>Broker {nodeId}</b> in term {term}. {reason}

@@ -21,27 +21,28 @@ export interface ScenarioPlayerProps {
   readonly changes: readonly DecisionAt[];
   /** Called whenever playback pauses, so that the URL can be updated to that position. */
   readonly onRest: (time: number, changes: readonly DecisionAt[]) => void;
+  /** Discards the user's actions. The player must then be mounted again, to start at `time`. */
+  readonly onReset: (time: number) => void;
   /** The scenario that comes after this one. */
   readonly next: { readonly title: string; readonly href: string } | undefined;
 }
 
 export function ScenarioPlayer(props: ScenarioPlayerProps): JSX.Element {
   const { scenario, start, onRest, next } = props;
-  const first = useMemo(() => {
+  const run = useMemo(() => {
     const begun = new ScenarioRun(scenario);
     begun.repeat(props.changes);
     return begun;
-  }, [scenario]);
-  const run = useSignal(first);
-  const playback = useMemo(() => new Playback(run.value, start), [run.value]);
+  }, []);
+  const playback = useMemo(() => new Playback(run, start), []);
   const messageAction = useSignal<MessageAction>('drop');
   usePlaying(playback);
   useShortcuts(playback);
-  useRest(playback, (time) => onRest(time, run.value.own));
+  useRest(playback, (time) => onRest(time, run.own));
   const { picture, chapter } = playback.moment.value;
   const decide = (...decisions: readonly Decision[]): void => {
     const at = playback.time.value;
-    for (const decision of decisions) run.value.decide(at, decision);
+    for (const decision of decisions) run.decide(at, decision);
     playback.changed();
   };
   const cut = (a: number, b: number): void => {
@@ -51,7 +52,10 @@ export function ScenarioPlayer(props: ScenarioPlayerProps): JSX.Element {
   return (
     <div class="learn">
       <Story scenario={scenario} chapter={chapter} playback={playback} next={next}>
-        <Button onClick={() => (run.value = new ScenarioRun(scenario))}>
+        {/* The scenario is as it was up to the first change. The playground starts over. */}
+        <Button
+          onClick={() => props.onReset(scenario.chapters.length === 0 ? 0 : (run.changedAt ?? 0))}
+        >
           {scenario.chapters.length === 0 ? 'Restart' : 'Back to the scenario'}
         </Button>
       </Story>

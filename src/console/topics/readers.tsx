@@ -37,7 +37,7 @@ export function ReadersTable({ topic, readers }: { readonly topic: string; reade
       columns={COLUMNS}
       sorted={furthestBehindFirst}
     >
-      No group reads this topic. Try it:
+      No group that you may see reads this topic. Try it:
       <Command line={`npx flotilla consume ${shellOperand(topic, '-g my-group')}`} />
     </GroupsTable>
   );

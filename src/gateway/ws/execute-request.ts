@@ -105,7 +105,9 @@ export async function handleOperation(
       });
     }
     case 'transferLeadership': {
-      const { tp, to, leaderEpoch } = requests.transferLeadershipRequestFromWire(frame.transferLeadership!);
+      const { tp, to, leaderEpoch } = requests.transferLeadershipRequestFromWire(
+        frame.transferLeadership!,
+      );
       await broker.transferLeadership(tp, to, leaderEpoch);
       return encodeResponse(frame.correlationId, { transferLeadership: {} });
     }

@@ -54,6 +54,7 @@ const RUN = `
   raft describe events/0
   raft history events/0
   partition transfer-leadership events -p 0:2
+  partition restore-leaders events
   txn list
   scheduled list events
   scheduled cancel events --all

@@ -21,7 +21,7 @@ export const cases: ConsoleCases = (rig) => {
     await cluster.createTopic('orders', 1);
     const page = await rig().open('/brokers/1', { url: cluster.place(1).url });
     await page.getByText('backup up to date').waitFor();
-    await page.getByText(/of memory · replicated state .* largest: partitions/).waitFor();
+    await page.getByText(/memory budget .* · replicated state .* largest: partitions/).waitFor();
     // Keep producing until the backup falls behind. One record might not be enough, because the
     // partition's first upload could include it. The second upload is not due for an hour.
     const client = await cluster.client(1);

@@ -53,6 +53,26 @@ export const cases: ConsoleCases = (rig) => {
     await page.getByRole('heading', { name: /overwritten/ }).waitFor();
   });
 
+  it('Restart and "Back to the scenario" undo the time that has passed, and a link in the same tab is followed', async () => {
+    const page = await rig().open('/learn?story=playground&at=250');
+    const clock = (time: string) => page.locator('.learn-clock').getByText(time, { exact: true });
+    await clock('10.0 s').waitFor();
+    await page.getByRole('button', { name: 'Restart' }).click();
+    await clock('0.0 s').waitFor();
+    await page.evaluate('location.hash = "/learn?story=figure-8&at=480"');
+    await page.getByRole('button', { name: /^Server 1: leader.*stop it/ }).press('Enter');
+    await page.waitForURL(/changes=/);
+    const changed = page.url();
+    await page.getByRole('slider', { name: 'Time' }).press('End');
+    await page.getByRole('button', { name: 'Step forward' }).click();
+    await page.getByRole('button', { name: 'Back to the scenario' }).click();
+    await clock('19.2 s').waitFor();
+    await page.evaluate('location.hash = "/learn?story=figure-8&at=100"');
+    await clock('4.0 s').waitFor();
+    await page.goto(changed);
+    await page.getByRole('button', { name: /^Server 1: stopped/ }).waitFor();
+  });
+
   it('clicking a Raft message in a scenario makes the simulated network lose that message', async () => {
     const page = await rig().open('/learn?story=partition&at=130');
     const message = page.getByRole('button', { name: /^AppendEntries from 1 to 2/ }).last();

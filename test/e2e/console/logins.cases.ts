@@ -8,6 +8,7 @@ import { exportJWK, generateKeyPair, SignJWT } from 'jose';
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { ClusterProcesses } from '../../support/cluster-processes.ts';
+import { eventually } from '../../support/eventually.ts';
 import { flotilla } from '../../support/run-command.ts';
 import { bothProtocols, urlForUsers } from '../cluster/both-protocols.ts';
 import type { ConsoleCases } from './console.test.ts';
@@ -26,6 +27,17 @@ async function startIssuer() {
       .setExpirationTime(lifetime)
       .sign(privateKey);
   return { url, sign, stop: () => server.close().closeAllConnections() };
+}
+
+function settingsFor(issuer: string) {
+  return {
+    'super.users': 'User:ada;User:olga',
+    'sasl.oauthbearer.jwks.endpoint.url': `${issuer}/keys`,
+    'sasl.oauthbearer.expected.issuer': issuer,
+    'sasl.oauthbearer.expected.audience': 'flotilla',
+    'sasl.oauthbearer.clock.skew.seconds': 0,
+    'sasl.oauthbearer.grants.required': false,
+  };
 }
 
 async function withPassword(page: Page, user: string, password = PASSWORD): Promise<void> {
@@ -57,15 +69,7 @@ export const cases: ConsoleCases = (rig) => {
   beforeAll(async () => {
     issuer = await startIssuer();
     cluster = await ClusterProcesses.start({
-      settings: {
-        'super.users': 'User:ada;User:olga',
-        'console.writes': true,
-        'sasl.oauthbearer.jwks.endpoint.url': `${issuer.url}/keys`,
-        'sasl.oauthbearer.expected.issuer': issuer.url,
-        'sasl.oauthbearer.expected.audience': 'flotilla',
-        'sasl.oauthbearer.clock.skew.seconds': 0,
-        'sasl.oauthbearer.grants.required': false,
-      },
+      settings: { ...settingsFor(issuer.url), 'console.writes': true },
       settingsOf: (place) => ({
         ...bothProtocols(place),
         'sasl.enabled.mechanisms': `SCRAM-SHA-${place.nodeId === 2 ? 256 : 512},OAUTHBEARER`,
@@ -140,6 +144,47 @@ export const cases: ConsoleCases = (rig) => {
     await withPassword(page, 'olga');
     await page.getByRole('button', { name: 'Remove the user' }).click();
     await page.getByText('You are logged in as this user, and will be locked out.').waitFor();
+  });
+
+  it('a user who may not list the quotas is not told that there are none', async () => {
+    await run('acl', 'add', 'User:carl', 'describe', 'cluster');
+    const page = await rig().open('/access/User:bob', { url: urlOf(1) });
+    await withToken(page, await issuer.sign('carl'));
+    await page.getByRole('grid', { name: 'Permissions' }).getByText('orders').waitFor();
+    expect(await page.innerText('main')).not.toContain('no quotas');
+  });
+
+  it('the Access page warns of anonymous clients only if a listener lets them in', async () => {
+    const open = await rig().open('/access', { url: urlOf(1) });
+    await withToken(open, await issuer.sign('olga'));
+    await open.getByText('Unauthenticated clients may do everything').waitFor();
+
+    await using secured = await ClusterProcesses.format({
+      brokers: 1,
+      settings: { ...settingsFor(issuer.url), 'sasl.enabled.mechanisms': 'OAUTHBEARER' },
+      settingsOf: (place) => ({
+        ...bothProtocols(place),
+        'listener.security.protocol.map': 'LOCAL:SASL_PLAINTEXT,WEB:SASL_PLAINTEXT',
+      }),
+    });
+    secured.startAll();
+    const { url } = secured.place(1);
+    await eventually(async () =>
+      expect((await fetch(`${url.replace('ws:', 'http:')}/readyz`)).ok).toBe(true),
+    );
+    const page = await rig().open('/access/User:olga', { url });
+    await withToken(page, await issuer.sign('olga'));
+    await page.getByText('listed in the super.users').waitFor();
+    await page.getByRole('main').getByRole('link', { name: 'Access' }).click();
+    await page.getByText('There are no users').waitFor();
+    // A few more round trips give the notice time to appear.
+    await page.getByRole('button', { name: 'Search' }).click();
+    await page.getByRole('combobox').fill('broker');
+    await page
+      .getByRole('option', { name: /broker/i })
+      .first()
+      .waitFor();
+    expect(await page.innerText('main')).not.toContain('Unauthenticated');
   });
 
   it('a removed user is told so, and the next user of the tab sees nothing of theirs', async () => {

@@ -26,7 +26,10 @@ export const cases: ConsoleCases = (rig) => {
     await expect
       .poll(() => slider.getAttribute('aria-valuetext'))
       .toMatch(/^\d\d:\d\d:\d\d: Broker \d /);
-    await page.getByRole('button', { name: /the connection to broker \d closed/ }).first().waitFor();
+    await page
+      .getByRole('button', { name: /the connection to broker \d closed/ })
+      .first()
+      .waitFor();
     await page.keyboard.press('Home');
     await expect.poll(() => slider.inputValue()).toBe('0');
     await page.keyboard.press('End');

@@ -75,7 +75,10 @@ test('after the leader is killed, the Raft status gives its closed connections a
     expect(votes.some(({ isPreVote, isGranted }) => isGranted && !isPreVote)).toBe(true);
 
     const { leaderships, events } = await partitionHistory(world.cluster.broker(2), TP);
-    expect(leaderships[0]).toMatchObject({ nodeId: 1, reason: 'The connection to broker 1 closed.' });
+    expect(leaderships[0]).toMatchObject({
+      nodeId: 1,
+      reason: 'The connection to broker 1 closed.',
+    });
     const voters = events.filter(
       ({ votedFor, term }) => votedFor === leader.nodeId && term === leader.term,
     );

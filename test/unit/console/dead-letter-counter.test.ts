@@ -3,8 +3,7 @@ import { DeadLetterCounter } from '../../../src/console/overview/dead-letter-cou
 import { warningsOf } from '../../../src/console/overview/warnings.ts';
 import { BrokerError } from '../../../src/model/errors.ts';
 
-const NOT_COUNTED =
-  'The dead letters of group mail were not counted, because dlq.mail cannot be read now.';
+const NOT_COUNTED = 'The dead letters of group mail could not be counted yet.';
 
 test.each([
   ['names a topic without a leader', null, 1, 'LEADER_NOT_AVAILABLE', [NOT_COUNTED]],

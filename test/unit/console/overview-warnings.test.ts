@@ -13,7 +13,7 @@ test('a cluster has no warnings if its disks have space, its brokers run the sam
       { groupId: 'idle', lag: 0, trend: 'steady' },
     ],
     transactions: [{ isOverdue: false, text: 'Just opened.' }],
-    deadLetters: [{ groupId: 'mail', groupType: 'share', topic: 'dlq.mail', count: 0 }],
+    deadLetters: [],
   });
   expect(warnings).toEqual([]);
 });

@@ -2,6 +2,7 @@
  * Authorizes requests against the ACLs in the metadata. It runs for every produce and fetch, so
  * most decisions are a cache lookup.
  */
+import { requiresLogin } from '../../../config/listeners.ts';
 import { CLUSTER_NAME, showUser, USER_PREFIX, type Acl } from '../../../model/acl.ts';
 import type { BrokerConfig } from '../../../config/resolved-config.ts';
 import { superUsersOf } from '../../../config/super-users.ts';
@@ -21,6 +22,8 @@ export interface AclAuthorizerOptions {
   readonly superUsers: readonly string[];
   /** True if clients on a listener without authentication may do everything. */
   readonly trustsAnonymous: boolean;
+  /** True if no client can connect as the anonymous user. */
+  readonly requiresLogin?: boolean;
   readonly mayAddFirstUser?: (principal: Principal) => boolean;
   /** Records denied requests. */
   readonly audit?: Pick<Audit, 'tell'>;
@@ -40,6 +43,7 @@ export function authorizerFor(
     {
       superUsers: superUsersOf(config.superUsers),
       trustsAnonymous,
+      requiresLogin: requiresLogin(config),
       mayAddFirstUser: (principal) => mayAddFirstUser(config, image(), principal),
       audit,
       gate,
@@ -52,6 +56,7 @@ export function authorizerFor(
 export class AclAuthorizer implements Authorizer {
   private readonly superUsers: ReadonlySet<string>;
   private readonly trustsAnonymous: boolean;
+  private readonly requiresLogin: boolean;
   readonly audit: Pick<Audit, 'tell'> | undefined;
   private readonly rules: AclRules;
   private readonly gate: MetadataGate | undefined;
@@ -65,6 +70,7 @@ export class AclAuthorizer implements Authorizer {
     this.allowsStale = allowsStale;
     this.superUsers = new Set(superUsers);
     this.trustsAnonymous = trustsAnonymous;
+    this.requiresLogin = options.requiresLogin === true;
     this.audit = audit;
     this.rules = rules;
   }
@@ -138,7 +144,7 @@ export class AclAuthorizer implements Authorizer {
   /** Explains a decision to an operator. */
   explain({ principal, host = '', operation, resource, name }: AccessQuery): AccessDecision {
     if (this.superUsers.has(principal)) return { isAllowed: true, trustedAs: 'super-user' };
-    if (this.trustsAnonymous && principal === showUser(ANONYMOUS)) {
+    if (this.trustsAnonymous && !this.requiresLogin && principal === showUser(ANONYMOUS)) {
       return { isAllowed: true, trustedAs: 'anonymous' };
     }
     const user = principal.startsWith(USER_PREFIX)

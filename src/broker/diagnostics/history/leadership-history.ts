@@ -109,7 +109,9 @@ function hasHungUp(
 ): boolean {
   const missed = events.filter(
     (event) =>
-      event.formerLeader === nodeId && event.term === term && event.atMs <= (next?.fromMs ?? Infinity),
+      event.formerLeader === nodeId &&
+      event.term === term &&
+      event.atMs <= (next?.fromMs ?? Infinity),
   );
   const decisive = missed.findLast((event) => event.nodeId === next?.nodeId) ?? missed.at(-1);
   return decisive?.connection === 'closed';

@@ -36,11 +36,11 @@ export const logRepair: Scenario = {
     },
     {
       title: 'Finding where the logs match',
-      text: 'For each follower, the leader tracks nextIndex, shown as an arrow. It starts at the end of the log. A follower that does not have the entry before the arrow rejects the request (✗), and the arrow moves back. Flotilla skips a whole term at a time.',
+      text: 'For each follower, the leader tracks nextIndex, shown as an arrow. It starts at the end of the log. A follower that does not have the entry before the arrow rejects the request (✗), and the arrow moves back. Flotilla skips a whole term at a time. Server 4 matches at once, and drops its two extra entries.',
       source: 'Raft, 5.3',
-      isOver: (world) =>
-        (world.server(1).raft?.followers() ?? []).every(({ match }) => match.nextOffset > 0),
-      rest: 0,
+      // It ends after the rejections have moved the arrows, and before server 5 deletes its entries.
+      isOver: () => true,
+      rest: 28,
     },
     {
       title: 'Conflicting entries are deleted',

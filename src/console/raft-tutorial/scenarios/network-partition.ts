@@ -1,6 +1,6 @@
 import { between } from '../simulation-action-types.ts';
 import type { Scenario } from '../scenario.ts';
-import { areCaughtUp, campaign, isLeader } from './raft-state-predicates.ts';
+import { areCaughtUp, campaign, committed, isLeader } from './raft-state-predicates.ts';
 
 const ALL = [1, 2, 3, 4, 5];
 
@@ -38,8 +38,8 @@ export const partition: Scenario = {
         const { length } = world.server(4).log.entries;
         return length === 3 ? [{ kind: 'append', server: 4 }] : [];
       },
-      isOver: (world) => world.server(4).log.entries.length === 4 && areCaughtUp(world, [3, 4, 5]),
-      rest: 10,
+      isOver: (world) => world.server(4).log.entries.length === 4 && committed(world, 4) === 4,
+      rest: 5,
     },
     {
       title: 'The old leader steps down',

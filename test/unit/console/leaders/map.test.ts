@@ -41,7 +41,7 @@ test('filtering by a state such as under-replicated selects the matching partiti
   ]);
   expect(Object.fromEntries(found)).toEqual({
     'no-leader': 'orders/1',
-    'under-replicated': 'orders/1 payments/0',
+    'under-replicated': 'payments/0',
     moving: 'payments/0',
     'not-preferred': 'payments/0',
   });

@@ -113,7 +113,7 @@ describe('the text descriptions of the diagram', () => {
     role: 'leader',
     term: 2,
     vote: 1,
-    followers: [{ id: 2, match: 1, next: 2 }],
+    followers: [{ id: 2, match: 1, next: 1 }],
   });
   const candidate = server(2, shortLog([1], 1), {
     name: 'two',

@@ -59,7 +59,7 @@ test("a partition's summary line says which broker is the leader, since when and
     'There is no leader; broker 3 is requesting votes.',
   );
   expect(headline(AWAY, { ...AWAY, nodeId: 3 }, server(2))).toBe(
-    'There is no leader: 2 of 3 replicas cannot be reached, and a leader needs a majority.',
+    'No leader was found: 2 of 3 replicas cannot be reached, and a leader needs a majority.',
   );
 });
 

@@ -65,6 +65,18 @@ describe.each(SCENARIOS.filter(({ chapters }) => chapters.length > 0))(
   },
 );
 
+it.each([
+  ['log-repair', 'Conflicting entries are deleted', 'Server 5 deletes entries'],
+  ['partition', 'The old leader steps down', 'steps down'],
+])('in the scenario %s, the chapter "%s" begins before its event', (id, title, words) => {
+  const run = runOf(id);
+  const chapter = run.scenario.chapters.findIndex((one) => one.title === title);
+  const hasHappened = (time: number): boolean =>
+    run.at(time).recentEvents.some(({ sentence }) => sentence.includes(words));
+  expect(hasHappened(run.chapterStarts[chapter]!)).toBe(false);
+  expect(hasHappened(run.chapterStarts[chapter + 1] ?? run.end)).toBe(true);
+});
+
 describe('the outcome of each Raft teaching scenario', () => {
   it('election: one server becomes leader, and all servers have the same committed log', () => {
     const { servers } = lastOf('election');
