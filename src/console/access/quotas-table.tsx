@@ -68,11 +68,16 @@ export function Limits({
     <>
       <Table
         label="Quotas"
-        {...(user === undefined ? { noun: 'limit' } : {})}
+        {...(user === undefined ? { noun: 'quota' } : {})}
         rows={quotas}
         columns={columns}
         keyOf={entityKey}
-        empty="There are no quotas."
+        isWide={quotas.length > 0}
+        empty={
+          user === undefined
+            ? 'There are no quotas.'
+            : 'This user has no quotas of its own. Default quotas still apply.'
+        }
       />
       <div class="below-table">
         <Button whyNot={whyNot} onClick={() => (open.value = 'new')}>

@@ -15,7 +15,7 @@ type Replica = DiskView['logs'][number];
 
 const COLUMNS: readonly Column<Replica>[] = [
   partitionColumn(3),
-  { title: 'Role', value: ({ isLeader }) => (isLeader ? 'leader' : 'follower'), weight: 1 },
+  { title: 'Role', value: ({ isLeader }) => (isLeader ? 'leader' : 'follower'), weight: 1.3 },
   {
     title: 'Size',
     value: ({ sizeBytes }) => sizeBytes,

@@ -40,6 +40,8 @@ export interface TableProps<Row> {
   /** The singular noun for a row, such as `partition`. If set, the table has a filter field. */
   readonly noun?: string;
   readonly empty?: ComponentChildren;
+  /** On a phone, the table scrolls sideways, because it can spare none of its columns. */
+  readonly isWide?: boolean;
   /** True if rows may be missing, so that their number is only a lower bound. */
   readonly isPartial?: boolean;
   /** Shows only this many rows until the user asks for all. Sorting still covers all rows. */
@@ -99,7 +101,7 @@ export function Table<Row>(props: TableProps<Row>) {
   };
 
   return (
-    <div class="table">
+    <div class={props.isWide ? 'table wide' : 'table'}>
       {noun !== undefined && (
         <div class="table-tools">
           <input

@@ -74,8 +74,9 @@ function Restore({
 }: Omit<SummaryProps, 'changes'> & { readonly isUneven: boolean }) {
   const rights = useRights()?.cluster;
   const chosen = useSignal<readonly LeaderMove[] | undefined>(undefined);
+  const led = rows.filter(({ leader }) => leader !== null);
   const draining = brokers.filter(({ status }) => status === 'draining').map(({ id }) => id);
-  const { moves, blocked } = planPreferredLeaders(rows, draining);
+  const { moves, blocked } = planPreferredLeaders(led, draining);
   const byName = chosen.value && new Map(rows.map((row) => [nameOf(row), row]));
   const command = 'npx flotilla partition restore-leaders';
   return (
@@ -95,7 +96,7 @@ function Restore({
           {countOf(blocked, 'leadership')} cannot be restored now: {CANNOT_RETURN}.
         </p>
       )}
-      {isUneven && moves.length + blocked === 0 && (
+      {isUneven && moves.length + blocked === 0 && led.length === rows.length && (
         <p>
           The preferred leaders are uneven too. To spread them:{' '}
           <Command line="npx flotilla cluster balance" />

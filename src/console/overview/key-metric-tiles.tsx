@@ -41,10 +41,11 @@ export function Tiles() {
   );
   // The traffic of a broker that did not answer is missing from the sums.
   const bound = brokers?.every(({ traffic }) => traffic != null) ? '' : 'at least ';
+  const isKnown = (value: number): boolean => value > 0 || bound === '';
   const rate = (value: number): string =>
-    brokers === undefined ? UNKNOWN : `${bound && '≥ '}${bytesPerSecond(value)}`;
+    isKnown(value) ? `${bound && '≥ '}${bytesPerSecond(value)}` : UNKNOWN;
   const records = (value: number): string =>
-    brokers === undefined ? NOT_KNOWN : `${bound}${countOf(Math.round(value), 'record')}/s`;
+    isKnown(value) ? `${bound}${countOf(Math.round(value), 'record')}/s` : NOT_KNOWN;
   return (
     <>
       <section class="tiles charts" aria-label="The last minute">

@@ -53,8 +53,8 @@ function Memory({ bytes, state }: { readonly bytes: number; readonly state: Stat
       {ratio >= LIMIT_WARNING_RATIO && (
         <Badge tone={ratio < 1 ? 'wait' : 'bad'}>{ratio < 1 ? 'Nearly full' : 'Full'}</Badge>
       )}{' '}
-      memory budget (<code>memory.bytes</code>) {showBytes(bytes)} · replicated state{' '}
-      {showBytes(totalOf(state))} of {showBytes(state.bytesMax)} · largest: {largestKindOf(state)}
+      memory budget {showBytes(bytes)} · replicated state {showBytes(totalOf(state))} of{' '}
+      {showBytes(state.bytesMax)} · largest: {largestKindOf(state)}
     </p>
   );
 }

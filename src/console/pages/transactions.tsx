@@ -89,7 +89,7 @@ function columnsWith(choose: (row: TransactionRow) => void): readonly Column<Tra
       title: 'Action',
       value: () => undefined,
       cell: (row) => <AbortButton row={row} onClick={() => choose(row)} />,
-      weight: 1.1,
+      weight: 1.4,
     },
   ];
 }

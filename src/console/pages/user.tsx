@@ -122,7 +122,7 @@ function Permissions({ person, mayNot }: PartProps) {
   const open = useSignal<Rule | 'new' | undefined>(undefined);
   const onClose = (): void => void (open.value = undefined);
   const columns: readonly Column<Rule>[] = [
-    { title: 'Resource', value: targetText, weight: 2 },
+    { title: 'Resource', value: targetText, weight: 3 },
     {
       title: 'Operations',
       value: (rule) => `${rule.permission === 'deny' ? 'not ' : ''}${operationsText(rule)}`,
@@ -154,6 +154,7 @@ function Permissions({ person, mayNot }: PartProps) {
       <h2>Permissions</h2>
       <Table
         label="Permissions"
+        isWide={person.acls.length > 0}
         rows={rulesOf(person.acls)}
         columns={columns}
         keyOf={keyOf}

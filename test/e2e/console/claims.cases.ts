@@ -51,8 +51,8 @@ export const cases: ConsoleCases = (rig) => {
     await page.getByText('It is not known whether any transactions are open.').waitFor();
     expect(await page.innerText('main')).not.toContain('0 transactions');
     await page.evaluate('location.hash = "/"');
-    await page.getByText('at least 0 records/s').first().waitFor();
-    expect(await page.innerText('main')).not.toContain('No writes');
+    await page.getByText('on 1 of 3 brokers').waitFor();
+    expect(await page.innerText('main')).not.toMatch(/No writes|^0 records/m);
     await page.evaluate('location.hash = "/groups/shop"');
     await page.getByText('The history of broker 2 and broker 3 is missing.').first().waitFor();
     expect(await page.innerText('main')).not.toMatch(/There is no/);

@@ -140,8 +140,10 @@ export const cases: ConsoleCases = (rig) => {
     await page.getByRole('button', { name: 'No leader 1' }).waitFor();
     await page.getByRole('button', { name: 'Under-replicated 1' }).waitFor();
     const cell = page.getByRole('grid', { name: 'Partitions' }).getByRole('gridcell').first();
-    const overflowOf = (one: { scrollWidth: number; clientWidth: number }): number =>
-      one.scrollWidth - one.clientWidth;
-    expect(await cell.evaluate(overflowOf)).toBe(0);
+    const [outer, text] = await Promise.all([
+      cell.boundingBox(),
+      cell.locator('bdi').boundingBox(),
+    ]);
+    expect(text!.x + text!.width).toBeLessThanOrEqual(outer!.x + outer!.width);
   });
 };
