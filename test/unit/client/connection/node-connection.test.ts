@@ -253,17 +253,18 @@ describe('a connection', () => {
     expect(
       await client.createTopic({ name: 'a', partitionCount: -5, configs: { k: 'v' } }),
     ).toEqual(created);
-    await client.deleteTopic('a');
-    await client.addPartitions('a', 6);
-    await client.alterTopicConfig('a', { 'retention.ms': '5', 'segment.ms': null });
+    const expected = { topicId: TOPIC_ID, configs: { 'retention.ms': '9' } };
+    await client.deleteTopic('a', TOPIC_ID);
+    await client.addPartitions('a', 6, { topicId: TOPIC_ID });
+    await client.alterTopicConfig('a', { 'retention.ms': '5', 'segment.ms': null }, expected);
     await client.transferLeadership(demo0, nodeId(3));
     const question = ClusterRequest.encode({ listMoves: {} }).finish();
     expect(ClusterResponse.decode(await client.administer(question)).moves).toEqual({ moves: [] });
     expect(asked).toEqual([
       [{ name: 'a', partitionCount: -5, configs: { k: 'v' }, validateOnly: false }],
-      ['a'],
-      ['a', 6, undefined],
-      ['a', { 'retention.ms': '5', 'segment.ms': null }],
+      ['a', TOPIC_ID],
+      ['a', 6, { topicId: TOPIC_ID }],
+      ['a', { 'retention.ms': '5', 'segment.ms': null }, expected],
       [demo0, 3],
       ['list-moves', {}],
     ]);
