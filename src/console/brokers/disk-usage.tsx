@@ -21,6 +21,7 @@ const COLUMNS: readonly Column<Replica>[] = [
     value: ({ sizeBytes }) => sizeBytes,
     cell: ({ sizeBytes }) => bytes(sizeBytes),
     isNumber: true,
+    weight: 1.3,
   },
 ];
 

@@ -126,7 +126,7 @@ function Permissions({ person, mayNot }: PartProps) {
     {
       title: 'Operations',
       value: (rule) => `${rule.permission === 'deny' ? 'not ' : ''}${operationsText(rule)}`,
-      weight: 3,
+      weight: 2.4,
     },
     {
       title: 'Host',
@@ -146,7 +146,7 @@ function Permissions({ person, mayNot }: PartProps) {
           Change
         </Button>
       ),
-      weight: 1.1,
+      weight: 1.5,
     },
   ];
   return (
@@ -154,7 +154,6 @@ function Permissions({ person, mayNot }: PartProps) {
       <h2>Permissions</h2>
       <Table
         label="Permissions"
-        isWide={person.acls.length > 0}
         rows={rulesOf(person.acls)}
         columns={columns}
         keyOf={keyOf}
