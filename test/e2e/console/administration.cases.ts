@@ -164,7 +164,7 @@ export const cases: ConsoleCases = (rig) => {
     await page.keyboard.press('Enter');
     await choose('Delete topic');
     await page.getByRole('button', { name: 'Delete the topic' }).click();
-    await page.getByText('There are no topics yet.').waitFor();
+    await page.getByText('There are no topics yet, or none that you may see.').waitFor();
   });
 
   it('the console creates a topic with the configs that the user enters', async () => {
