@@ -33,11 +33,11 @@ const EXPORTED = /"offset": ?\d/;
 const NO_TIMESTAMP = -1;
 const DAY_MS = 86_400_000;
 
-/** Returns the whole input, or throws if a line does not fit. */
-export async function checkImport(job: Import): Promise<Chunks> {
+/** Returns what it has read and the rest of the input, or throws if a line does not fit. */
+export async function checkImport(job: Import): Promise<Pick<ReadInputOptions, 'held' | 'input'>> {
   if (job.previewFile !== undefined) {
     await checkLines(job, job.previewFile());
-    return job.input;
+    return { input: job.input };
   }
   const iterator = job.input[Symbol.asyncIterator]();
   const held: Uint8Array[] = [];
@@ -45,7 +45,7 @@ export async function checkImport(job: Import): Promise<Chunks> {
   async function* beginning(): AsyncGenerator<Uint8Array> {
     let step = await orAborted(next, job.interrupted);
     if (step?.done !== false || !EXPORTED.test(Buffer.from(step.value).toString())) return;
-    const deadline = AbortSignal.timeout(HELD_MS_MAX);
+    const deadline = AbortSignal.any([job.interrupted, AbortSignal.timeout(HELD_MS_MAX)]);
     for (let bytes = 0; step?.done === false && bytes < HELD_BYTES_MAX;) {
       const chunk = step.value;
       held.push(chunk);
@@ -58,10 +58,10 @@ export async function checkImport(job: Import): Promise<Chunks> {
     }
   }
   await checkLines(job, beginning());
-  return (async function* () {
-    yield* held.splice(0);
+  async function* rest(): AsyncGenerator<Uint8Array> {
     for (let step = await next; step.done !== true; step = await iterator.next()) yield step.value;
-  })();
+  }
+  return { held, input: rest() };
 }
 
 async function checkLines(job: Import, input: Chunks): Promise<void> {
@@ -126,7 +126,7 @@ async function misfitOf(job: Import, line: Uint8Array): Promise<Misfit | undefin
   if (rules.needsKeys && record.key === null) {
     return {
       why: 'it has no key, and the topic is compacted',
-      next: `use a topic that is not compacted, or leave out such records with: grep -v '"key":null'`,
+      next: `use a topic that is not compacted, or leave out such records with: jq -c 'select(.key // .keyBase64)'`,
     };
   }
   let sizeBytes = loneBatchBytes(record, messageBytesMax);

@@ -18,6 +18,8 @@ import type { ProduceReport } from './produce-report.ts';
 export type InputFormat = 'text' | 'json';
 
 export interface ReadInputOptions {
+  /** Chunks that were read before `input`. A pipe cannot repeat them, so Ctrl-C does not drop them. */
+  readonly held?: Uint8Array[];
   readonly input: AsyncIterable<Uint8Array>;
   readonly interrupted: AbortSignal;
   readonly format: InputFormat;
@@ -66,7 +68,7 @@ export async function readInput(
 ): Promise<void> {
   const { interrupted, format, encoding = 'utf-8', stopsOnError, printNotice } = options;
   const lineBytesMax = lineBytesMaxOf(options);
-  const input = untilAborted(options.input, interrupted);
+  const input = untilAborted(options);
   const isText = encoding !== 'bytes';
   const chunks = isText ? toUtf8(input, encoding, () => report.lines) : input;
   const take =
@@ -225,16 +227,18 @@ function isBlank(line: Uint8Array): boolean {
 }
 
 /**
- * Yields the chunks of `input` until `signal` is aborted (Ctrl-C). It stops even while it is
+ * Yields the held chunks, and then those of `input` until Ctrl-C. It stops even while it is
  * waiting for more input.
  */
-async function* untilAborted(
-  input: AsyncIterable<Uint8Array>,
-  signal: AbortSignal,
-): AsyncGenerator<Uint8Array> {
+async function* untilAborted({
+  held = [],
+  input,
+  interrupted,
+}: ReadInputOptions): AsyncGenerator<Uint8Array> {
+  while (held.length > 0) yield held.shift()!;
   const iterator = input[Symbol.asyncIterator]();
   for (;;) {
-    const step = await orAborted(iterator.next(), signal);
+    const step = await orAborted(iterator.next(), interrupted);
     if (step === undefined || step.done === true) return;
     yield step.value;
   }

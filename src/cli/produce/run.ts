@@ -140,8 +140,14 @@ export async function runProduce(run: ProduceRun): Promise<number> {
     printNotice: printAboveProgress,
   };
   const job = { ...pumping, topic, rules, compress, previewFile: run.previewFile };
-  const input = format === 'json' ? await checkImport(job) : run.input;
+  // Connect before the check reads anything, because Ctrl-C cancels a connection attempt.
   await unlessInterrupted(producer.connect(interrupted), interrupted);
+  const checked =
+    format === 'json' &&
+    (await checkImport(job).catch(async (error: unknown) => {
+      await producer.close();
+      throw error;
+    }));
   const startedAt = performance.now();
   const stopAvoiding =
     partition === undefined && key === null
@@ -150,7 +156,7 @@ export async function runProduce(run: ProduceRun): Promise<number> {
   const stopProgress = showProgress(report);
   const watch = new StallDetector({ topic, report, interrupted, printNotice: printAboveProgress });
   try {
-    await Promise.race([readInput({ ...pumping, input }, producer, report), watch.givenUp]);
+    await Promise.race([readInput({ ...pumping, ...checked }, producer, report), watch.givenUp]);
   } finally {
     watch.stop();
     stopAvoiding?.();

@@ -300,7 +300,12 @@ const exported = (offset: number, fields: object = {}): string =>
 const MISFITS = [
   ['partition', { partition: 5 }, {}, '--repartition'],
   ['size', { value: 'x'.repeat(5000) }, {}, '--set max.message.bytes=1MiB'],
-  ['missing key', { key: null }, { 'cleanup.policy': 'compact' }, 'grep -v'],
+  [
+    'missing key',
+    { key: null },
+    { 'cleanup.policy': 'compact' },
+    "jq -c 'select(.key // .keyBase64)'",
+  ],
   ['age', { timestampMs: 5 }, { 'message.timestamp.before.max.ms': '60000' }, 'before.max.ms='],
   ['time', { timestampMs: 1e14 }, { 'message.timestamp.after.max.ms': '60000' }, 'after.max.ms='],
 ] as const;
@@ -362,6 +367,27 @@ test('the records of an export are written although its pipe stays open', async 
     interrupted: new AbortController().signal,
   });
   expect(broker.values()).toEqual(['0', '1']);
+});
+
+test('Ctrl-C does not drop the records of a pipe that were held back for the check', async () => {
+  const broker = new MemoryBroker();
+  const stop = new AbortController();
+  async function* following(): AsyncGenerator<Uint8Array> {
+    yield Buffer.from(exported(0));
+    yield Buffer.from(exported(1) + exported(2).slice(0, 20));
+    stop.abort();
+    await new Promise(() => undefined);
+  }
+  vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+  const exitCode = await runProduce({
+    ...reaching(broker),
+    topic: 'demo',
+    options: { ...DEFAULTS, format: 'json' },
+    input: following(),
+    interrupted: stop.signal,
+  }).catch(() => undefined);
+  expect(broker.values()).toEqual(['0', '1']);
+  expect(exitCode).toBe(130);
 });
 
 test('a JSON record that exceeds the batch size limit is accepted if it fits after compression', async () => {
