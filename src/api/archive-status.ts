@@ -32,9 +32,15 @@ export type ArchiveRepair =
   | { readonly kind: 'gap'; readonly from: number; readonly to: number }
   /** `generation` is the URL of the archive that keeps the range. */
   | ({ readonly kind: 'cut'; readonly generation?: string } & DroppedRange)
-  | ({ readonly kind: 'reset'; readonly logStartOffset: number } & DroppedRange)
+  | ({ readonly kind: 'reset' } & LocalLog & DroppedRange)
   /** A reset of a head that is missing or corrupt. */
-  | { readonly kind: 'unreadable'; readonly logStartOffset: number };
+  | ({ readonly kind: 'unreadable' } & LocalLog);
+
+interface LocalLog {
+  /** Absent if the leader runs 0.13.0. */
+  readonly topicId?: string;
+  readonly logStartOffset: number;
+}
 
 interface DroppedRange {
   readonly from: number;

@@ -13,6 +13,8 @@ export interface ConfirmOptions extends Pick<BrokerOption, 'broker'> {
   readonly yes?: boolean;
   /** The message to show if the user declines. */
   readonly refused?: string;
+  /** The line above the question, for a command that does not act on the cluster. */
+  readonly target?: string;
 }
 
 export function addYesOption(command: Command): Command {
@@ -52,7 +54,8 @@ export async function confirm(
   const text = typeof question === 'string' ? question : await question();
   if (text === undefined) return;
   const output = terminal?.output ?? terminalOutput();
-  output.write(`Cluster: ${resolveBrokerUrls(options).urls.join(',')}\n`);
+  const target = options.target ?? `Cluster: ${resolveBrokerUrls(options).urls.join(',')}`;
+  output.write(`${target}\n`);
   const lines = createInterface({ input, output });
   const answer = await new Promise<string>((resolve) => {
     // Ctrl-C and Ctrl-D close the prompt and count as no.

@@ -18,6 +18,20 @@ interface RepairRequest extends TopicPartition {
   readonly mode: RepairMode;
 }
 
+/** What a confirmed plan of a reset showed. */
+interface ExpectedReset {
+  readonly topicId?: string | undefined;
+  /** The end of the records that only the archive has, or 0 if there are none. */
+  readonly lostBefore?: number | undefined;
+}
+
+export function expectedOf(plan: ArchiveRepair): ExpectedReset {
+  if (plan.kind === 'unreadable') return { topicId: plan.topicId, lostBefore: plan.logStartOffset };
+  if (plan.kind !== 'reset') return {};
+  const end = Math.min(plan.to, plan.logStartOffset);
+  return { topicId: plan.topicId, lostBefore: plan.from < end ? end : 0 };
+}
+
 const MODES: readonly RepairMode[] = ['repair', 'plan-repair', 'plan-reset'];
 const CLAIM_WAIT_MS = 10_000;
 const CLAIM_POLL_MS = 100;
@@ -92,13 +106,39 @@ export const repairArchive = operation({
 export const resetArchive = operation({
   name: 'reset-archive',
   needs: 'alter',
-  request: requestIn('resetArchive', partitionRequest.fromWire, partitionRequest.toWire),
+  request: requestIn(
+    'resetArchive',
+    (wire): TopicPartition & ExpectedReset => ({
+      ...partitionRequest.fromWire(wire),
+      topicId: wire.topicId ?? undefined,
+      lostBefore: wire.lostBefore ?? undefined,
+    }),
+    ({ topicId = null, lostBefore = null, ...tp }) => ({
+      ...partitionRequest.toWire(tp),
+      topicId,
+      lostBefore,
+    }),
+  ),
   answer: DONE,
   changesIn: (tp) => [
     ['cluster-changed', { operation: 'reset-archive', partition: showTopicPartition(tp) }],
   ],
   question: resetOnLeader,
-  execute: async (broker, tp) => {
+  execute: async (broker, { topicId, lostBefore, ...tp }) => {
+    if (lostBefore !== undefined) {
+      const request = { ...tp, mode: 'plan-reset' } as const;
+      const now = expectedOf(await broker.queryLeader(tp, repairOnLeader, request));
+      const isRecreated = topicId !== undefined && (now.topicId ?? topicId) !== topicId;
+      if (isRecreated || now.lostBefore! > lostBefore) {
+        throw new BrokerError(
+          'INVALID_REQUEST',
+          withNext(
+            `What a reset of ${showTopicPartition(tp)} would lose has changed in the meantime, so nothing was discarded`,
+            'run the command again',
+          ),
+        );
+      }
+    }
     await broker.queryLeader(tp, resetOnLeader, tp);
   },
 });

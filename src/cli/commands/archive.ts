@@ -5,6 +5,7 @@ import { Option, type Command } from 'commander';
 import { countOf, showBytes, showDuration } from '../../base/format-units.ts';
 import { listLoads } from '../../broker/admin-operations/list-loads.ts';
 import {
+  expectedOf,
   repairArchive,
   resetArchive,
   resetBucket,
@@ -15,7 +16,7 @@ import { parseTopicPartition } from '../option-value-parsers.ts';
 import { purgeArchive } from '../archive-purge.ts';
 import { describeRepair } from '../archive-repair-text.ts';
 import { CliError } from '../cli-error.ts';
-import { addYesOption, confirm, type ConfirmOptions } from '../confirm.ts';
+import { addYesOption, confirm, isInteractive, type ConfirmOptions } from '../confirm.ts';
 import { printNotice } from '../output/stdout.ts';
 import type { Column } from '../output/table.ts';
 import {
@@ -256,7 +257,8 @@ async function reset(
     `Discard the archive of ${name}? Consumers lose the records that are only in the archive.`,
     options,
   );
-  await changeCluster(options, (broker) => broker.ask(resetArchive, tp));
+  const confirmed = { ...tp, ...(isInteractive(options) && expectedOf(plan)) };
+  await changeCluster(options, (broker) => broker.ask(resetArchive, confirmed));
   await printResult(
     options,
     { ...tp, plan, isDone: true },
@@ -268,14 +270,13 @@ async function purge(
   topic: string,
   options: SourceOptions & ConfirmOptions & FormatOption,
 ): Promise<void> {
-  await confirm(
-    `Erase the deleted and set-aside records of ${topic}, and all deleted or lost topics of that name? They cannot be restored afterward.`,
-    options,
-  );
   let objects = 0;
   const erase = async (store: ObjectStore): Promise<void> => {
     const source = await ArchiveReader.find(store, options.clusterId);
-    for await (const step of purgeArchive(store, source, topic)) {
+    const ask = isInteractive(options)
+      ? (question: string) => confirm(question, { ...options, target: `Archive: ${store.url}` })
+      : undefined;
+    for await (const step of purgeArchive(store, source, topic, ask)) {
       objects += step.objects;
       await printStep(options, step.text);
     }

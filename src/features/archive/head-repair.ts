@@ -64,13 +64,13 @@ export async function repairHead(
 
 /** What `archive reset` would drop. */
 export async function planReset({ replica, head }: RoundModules): Promise<ArchiveRepair> {
-  const { logStartOffset } = replica.log;
+  const log = { topicId: replica.options.id.topicId, logStartOffset: replica.log.logStartOffset };
   try {
     const { start, end, entries } = (await head.load()).head;
-    return { kind: 'reset', from: start, to: end, bytes: bytesOf(entries), logStartOffset };
+    return { kind: 'reset', from: start, to: end, bytes: bytesOf(entries), ...log };
   } catch (error) {
     if (!(error instanceof ArchiveDamage)) throw error;
-    return { kind: 'unreadable', logStartOffset };
+    return { kind: 'unreadable', ...log };
   }
 }
 

@@ -154,6 +154,27 @@ test('`archive purge` erases trimmed records and deleted topics at once, and not
     await expect(purge('unknown')).rejects.toThrow('No catalog has a topic unknown');
   }));
 
+test.each([
+  ['deleted', ({ broker }: ArchiveWorld) => broker.deleteTopic('orders')],
+  ['trimmed', trim],
+])('`archive purge` erases nothing if the topic is %s during its question', (_what, change) =>
+  withArchive({}, async (world) => {
+    const store = world.bucket.store();
+    const { isRestorable } = await archive(world, TIERED);
+    const source = await ArchiveReader.find(store);
+    const purge = (meanwhile: () => Promise<unknown>) =>
+      Array.fromAsync(
+        purgeArchive(store, source, 'orders', async () => {
+          await meanwhile();
+          await world.sleep(3000);
+        }),
+      );
+    await purge(() => world.write('orders', 'new', 'record'));
+    await expect(purge(() => change(world))).rejects.toThrow('Nothing was erased');
+    await isRestorable();
+  }),
+);
+
 test('a compaction lag below the upload interval does not upload the whole topic in every round', () =>
   withArchive({ settings: { 'remote.upload.interval.ms': 3000 } }, async (world) => {
     await world.create('orders', { ...COMPACTED, 'max.compaction.lag.ms': '500' });

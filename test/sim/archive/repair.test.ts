@@ -6,6 +6,7 @@ import {
   resetArchive,
   resetBucket,
 } from '../../../src/broker/admin-operation-registry.ts';
+import { expectedOf } from '../../../src/broker/admin-operations/reset-archive.ts';
 import { ArchiveReader } from '../../../src/cli/restore/archive-reader.ts';
 import { checkArchive } from '../../../src/cli/restore/verify-archive-checksums.ts';
 import { describeRepair } from '../../../src/cli/archive-repair-text.ts';
@@ -257,6 +258,34 @@ test('the plan of a reset says which records only the archive has', () =>
     );
     world.bucket.objects.delete(`${await world.prefix('orders')}head`);
     expect(await describe()).toContain(`every archived record before offset ${last + 1}`);
+  }));
+
+test('a confirmed reset is refused if it would lose more than its plan showed', () =>
+  withArchive({}, async (world) => {
+    const confirmed = async () => {
+      const plan = await world.broker.ask(repairArchive, { ...ORDERS, mode: 'plan-reset' });
+      return { ...ORDERS, ...expectedOf(plan) };
+    };
+    const local = { ...TIERED, 'local.retention.bytes': '-1' };
+    await archive(world, local);
+    const ofDeleted = await confirmed();
+    await world.broker.deleteTopic('orders');
+    await archive(world, local);
+    await expect(world.broker.ask(resetArchive, ofDeleted)).rejects.toThrow('in the meantime');
+
+    // Records that the log has too do not count.
+    const beforeWrite = await confirmed();
+    await world.write('orders', 'new', 'record');
+    await world.caughtUp('orders');
+    await world.broker.ask(resetArchive, beforeWrite);
+    await world.caughtUp('orders');
+
+    const beforeTiering = await confirmed();
+    await world.broker.alterTopicConfig('orders', TIERED);
+    await world.until('segments are dropped', () => world.localStart('orders') > 60);
+    await expect(world.broker.ask(resetArchive, beforeTiering)).rejects.toThrow('in the meantime');
+    expect(await world.read('orders')).toHaveLength(81);
+    await world.broker.ask(resetArchive, await confirmed());
   }));
 
 test('uploads continue after a gap, which the head records', () =>
