@@ -10,6 +10,7 @@ import { renderError } from '../src/cli/output/render-error.ts';
 const SCENARIOS: Readonly<Record<string, string>> = {
   archive: 'backup, tiered storage and restore',
   availability: 'how long writes and reads stall during faults, compared with Kafka',
+  breadth: 'the CPU time of each feature and interface, beside a yardstick',
   builds: 'the CPU time and memory of several builds',
   'cloud-disk': 'builds on disks with slow syncs',
   'cloud-disk-simulated': 'thread pool sizes on simulated cloud disks',
