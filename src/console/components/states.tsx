@@ -37,7 +37,7 @@ export function missingHistory(
     .toSorted((a, b) => a.nodeId - b.nodeId)
     .map(({ nodeId }) => `broker ${nodeId}`)
     .join(' and ');
-  return brokers ? `The history of ${brokers} is missing.` : undefined;
+  return brokers ? `The history of ${brokers} could not be read.` : undefined;
 }
 
 export function Failure({ error }: { readonly error: ViewError }) {

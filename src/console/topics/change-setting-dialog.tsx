@@ -126,9 +126,16 @@ function ChangeDialog(props: ChangeSettingProps & { readonly onClose: () => void
         <Loading />
       ) : (
         loss && (
-          <Losses name={topic.name}>
-            This <strong>{loss}</strong>
-          </Losses>
+          <>
+            <Losses name={topic.name}>
+              This <strong>{loss}</strong>
+            </Losses>
+            {/* Otherwise Enter after a mistyped value would delete them. */}
+            <label class="check" key={next}>
+              <input type="checkbox" required />
+              Delete these records
+            </label>
+          </>
         )
       )}
     </FormDialog>

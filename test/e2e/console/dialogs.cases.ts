@@ -167,6 +167,8 @@ export const cases: ConsoleCases = (rig) => {
     await page.getByText('Group events reads it, and has not read 6 records yet').waitFor();
     await inDialog(page, 'Change and delete records').waitFor();
     await rig().check(page);
+    await value.press('Enter');
+    await page.locator('dialog input[type=checkbox]:invalid:focus').waitFor();
 
     await value.fill('3d');
     await page.getByRole('button', { name: 'Change', exact: true, disabled: false }).waitFor();

@@ -123,7 +123,7 @@ export const cases: ConsoleCases = (rig) => {
     const headline = page.getByText(new RegExp(`^Broker [^${leader}] has been the leader since`));
     const [, next, cause] = /^(Broker \d).*because (.*)$/.exec(await headline.innerText())!;
     expect(await history.first().innerText()).toMatch(new RegExp(`now\\s+${next}`));
-    await page.getByText(`The history of broker ${leader} is missing.`).waitFor();
+    await page.getByText(`The history of broker ${leader} could not be read.`).waitFor();
     cluster.signal(leader, 'SIGCONT');
     await page.getByText('is missing.').waitFor({ state: 'detached' });
     expect((await history.allInnerTexts()).join().toLowerCase()).toContain(cause);
