@@ -15,10 +15,8 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { listMoves } from '../../src/broker/admin-operation-registry.ts';
-import type * as ConsumeBench from '../../src/cli/bench/consume-benchmark.ts';
 import { describeMachine } from '../../src/cli/bench/machine-info.ts';
 import { parseAmount } from '../../src/cli/bench/option-value-parsers.ts';
-import type * as BenchCommands from '../../src/cli/bench/run-bench-subcommands.ts';
 import { CliError } from '../../src/cli/cli-error.ts';
 import { isBalancePending } from '../../src/cli/local-brokers/data-directories.ts';
 import { parseInteger } from '../../src/cli/option-value-parsers.ts';
@@ -31,7 +29,9 @@ import { CpuSnapshot } from '../compare/processes.ts';
 import { Profiler } from '../systems/profiler.ts';
 import { benchCommand } from '../support/arguments.ts';
 import { produceBatches } from '../support/flotilla-producer.ts';
-import { fromBuild } from '../support/from-build.ts';
+import { benchConsume } from '../../src/cli/bench/consume-benchmark.ts';
+import { nodeModules } from '../../src/cli/bench/run-bench-subcommands.ts';
+import { Kafka } from '../../src/client/index.ts';
 import { takeTurns } from '../support/rounds.ts';
 import { median, ratiosOf, showSpread } from '../support/statistics.ts';
 
@@ -222,10 +222,6 @@ async function produceFull({ cluster, brokers }: Setup, measureMs: number): Prom
 }
 
 async function consume({ cluster }: Setup, durationMs: number): Promise<number> {
-  const { benchConsume } = await fromBuild<typeof ConsumeBench>('cli/bench/consume-benchmark.js');
-  const { nodeModules } = await fromBuild<typeof BenchCommands>(
-    'cli/bench/run-bench-subcommands.js',
-  );
   const { recordsPerSecond, firstFailure } = await benchConsume(
     {
       ...BATCHES,
@@ -245,7 +241,6 @@ async function consume({ cluster }: Setup, durationMs: number): Promise<number> 
 
 /** A producer's records spread over all partitions, so its batches shrink as the cluster grows. */
 async function produceKeyed(setup: Setup, measureMs: number, calls: number): Promise<number> {
-  const { Kafka } = await fromBuild<typeof Client>('client/index.js');
   const { cluster, brokers } = setup;
   setup.producers ??= Array.from({ length: brokers }, () =>
     new Kafka({ brokers: cluster.urls }).producer(),

@@ -9,10 +9,9 @@
  */
 import { once } from 'node:events';
 import { WebSocket } from 'ws';
-import type * as Client from '../../src/client/index.ts';
 import { ClusterProcesses } from '../../test/support/cluster-processes.ts';
 import { benchCommand, parseCount } from '../support/arguments.ts';
-import { fromBuild } from '../support/from-build.ts';
+import { Kafka } from '../../src/client/index.ts';
 import { takeTurns } from '../support/rounds.ts';
 import { ratiosOf, showSpread } from '../support/statistics.ts';
 
@@ -27,7 +26,6 @@ const PARTITIONS = 3;
 const IN_FLIGHT = 1000;
 const VALUE = 'x'.repeat(100);
 
-const { Kafka } = await fromBuild<typeof Client>('client/index.js');
 const settings = { 'default.replication.factor': 1, 'group.initial.rebalance.delay.ms': 0 };
 await using cluster = await ClusterProcesses.start({ brokers: 1, settings });
 const kafka = new Kafka({ brokers: cluster.urls });

@@ -18,7 +18,7 @@ import { runInNewContext } from 'node:vm';
 import { z } from 'zod';
 import type * as Client from '../../src/client/index.ts';
 import { ClusterProcesses } from '../../test/support/cluster-processes.ts';
-import { fromBuild } from '../support/from-build.ts';
+import { builtCommand } from '../../test/support/built-command.ts';
 import { benchCommand, parseCount } from '../support/arguments.ts';
 import { takeTurns } from '../support/rounds.ts';
 import { ratiosOf, showSpread } from '../support/statistics.ts';
@@ -176,16 +176,19 @@ async function compareHeaps(clients: readonly Client.Kafka[]): Promise<void> {
   }
 }
 
+function clientOf(dist: string): Promise<typeof Client> {
+  return import(pathToFileURL(resolve(dist, 'library/client.mjs')).href);
+}
+
 async function main(): Promise<void> {
-  const { Kafka } = await fromBuild<typeof Client>('client/index.js');
+  const { Kafka } = await clientOf(resolve(await builtCommand(), '../..'));
   const settings = { 'default.replication.factor': 1, 'group.initial.rebalance.delay.ms': 0 };
   await using cluster = await ClusterProcesses.start({ brokers: 1, settings });
   await cluster.createTopic(TOPIC, PARTITIONS);
   await using kafka = new Kafka({ brokers: cluster.urls });
   await fill(kafka);
   if (against !== undefined) {
-    const url = pathToFileURL(resolve(against, 'client/index.js')).href;
-    await using other = new ((await import(url)) as typeof Client).Kafka({ brokers: cluster.urls });
+    await using other = new (await clientOf(against)).Kafka({ brokers: cluster.urls });
     await cluster.createTopic(BACKLOG, 1);
     await compareHeaps([kafka, other]);
     return await compareBuilds([kafka, other]);

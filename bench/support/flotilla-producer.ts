@@ -5,7 +5,9 @@
 import { describeMachine, type MachineReport } from '../../src/cli/bench/machine-info.ts';
 import type { BenchOptions } from '../../src/cli/bench/run-benchmark.ts';
 import { CliError } from '../../src/cli/cli-error.ts';
-import { fromBuild } from './from-build.ts';
+import { nodeModules } from '../../src/cli/bench/run-bench-subcommands.ts';
+import { openProduceSender } from '../../src/cli/bench/produce-benchmark.ts';
+import { runBench } from '../../src/cli/bench/run-benchmark.ts';
 
 export interface BatchLoad {
   readonly name: string;
@@ -46,15 +48,6 @@ export async function produceBatches(
     durability: 'fsync',
     ...(inFlight !== undefined && { inFlight }),
   };
-  const { nodeModules } = await fromBuild<
-    typeof import('../../src/cli/bench/run-bench-subcommands.ts')
-  >('cli/bench/run-bench-subcommands.js');
-  const { openProduceSender } = await fromBuild<
-    typeof import('../../src/cli/bench/produce-benchmark.ts')
-  >('cli/bench/produce-benchmark.js');
-  const { runBench } = await fromBuild<typeof import('../../src/cli/bench/run-benchmark.ts')>(
-    'cli/bench/run-benchmark.js',
-  );
   const modules = {
     ...(await nodeModules()),
     progress: () => undefined,

@@ -144,14 +144,6 @@ describe('references', () => {
     expect(code.flatMap(deadSources)).toEqual([]);
   });
 
-  it('to compiled modules that are loaded with fromBuild() point to existing source files', () => {
-    const loaded = code
-      .flatMap(({ text }) => [...text.matchAll(/\bfromBuild<[^;]*?>\(\s*'([^']+)\.js'/g)])
-      .map(([, name]) => `src/${name}.ts`);
-    expect(loaded).not.toEqual([]);
-    expect(loaded.filter((path) => !paths.has(path))).toEqual([]);
-  });
-
   it('from the testing guide name only existing scenarios of the scale suite', () => {
     const { text: manual } = pages.find(({ path }) => path === 'docs/internals/testing.md')!;
     const { text: main } = code.find(({ path }) => path === 'test/suites/scale/main.ts')!;

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { FlotillaConnection } from '../../../src/client/connection/node-connection.ts';
 import { baseOffsetAt } from '../../../src/record/batch-header.ts';
-import { fromBuild } from '../../support/from-build.ts';
+import { connect } from '../../../src/client/connection/node-connection.ts';
 import { ageMsOf, percentiles, TP, type Deliveries, type SubscriberCommand } from './messages.ts';
 
 const CONNECTED_AT_ONCE = 100;
@@ -12,9 +12,6 @@ const CONNECTED_AT_ONCE = 100;
  */
 const CREDIT = { creditBytes: 1 << 24, creditRecords: 100_000 };
 
-const { connect } = await fromBuild<
-  typeof import('../../../src/client/connection/node-connection.ts')
->('client/connection/node-connection.js');
 const nextOffsets: number[] = [];
 let latenciesMs: number[] = [];
 let pushes = 0;

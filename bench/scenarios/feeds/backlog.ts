@@ -1,8 +1,7 @@
 /** Fills a topic with millions of records, faster than a producer that sends each by itself. */
-import type * as Connections from '../../../src/client/connection/node-connection.ts';
-import type * as Batches from '../../../src/record/batch-builder.ts';
 import type { ClusterProcesses } from '../../../test/support/cluster-processes.ts';
-import { fromBuild } from '../../support/from-build.ts';
+import { connect } from '../../../src/client/connection/node-connection.ts';
+import { BatchBuilder } from '../../../src/record/batch-builder.ts';
 import { openNatsStream, PARTITIONS, subjectOf } from './clients.ts';
 import { absentUser, inParallel, PAGE_RECORDS } from './load.ts';
 
@@ -49,8 +48,6 @@ export async function fillFlotilla(
   { start, end, userOf }: Backlog,
   batchRecords: number,
 ): Promise<void> {
-  const { connect } = await fromBuild<typeof Connections>('client/connection/node-connection.js');
-  const { BatchBuilder } = await fromBuild<typeof Batches>('record/batch-builder.js');
   await inParallel(PARTITIONS, PARTITIONS, async (partition) => {
     const leader = await connect(cluster.place(await cluster.leaderOf({ topic, partition })).url);
     const [from, step] = [start + partition * batchRecords, PARTITIONS * batchRecords];

@@ -2,10 +2,9 @@
 import { createRequire } from 'node:module';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { WebSocket } from 'ws';
-import type * as Client from '../../../src/client/index.ts';
-import type * as Sockets from '../../../src/client/node/web-socket.ts';
 import { libraryRoot } from '../../peers/install.ts';
-import { fromBuild } from '../../support/from-build.ts';
+import { Kafka } from '../../../src/client/index.ts';
+import { socketsWith } from '../../../src/client/node/web-socket.ts';
 
 export const TOPIC = 'orders';
 export const PARTITIONS = 12;
@@ -47,8 +46,6 @@ export interface Clients {
 }
 
 export async function flotillaClients(): Promise<Clients> {
-  const { Kafka } = await fromBuild<typeof Client>('client/index.js');
-  const { socketsWith } = await fromBuild<typeof Sockets>('client/node/web-socket.js');
   const connect = (url: string) =>
     new Kafka({
       brokers: [url],
