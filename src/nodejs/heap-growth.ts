@@ -2,9 +2,8 @@
  * Sets how far V8's heap may grow between two full garbage collections.
  *
  * Record batches are stored outside the heap, but V8 still counts them against the heap limit. By
- * default, it runs a full collection for every 30 MB of batches that survive two minor collections.
- * The largest factor here raises that to about 64 MB, where Node 20 runs a full collection in any
- * case. A large heap gets a smaller factor, or most of the broker's memory would be garbage.
+ * default, it runs a full collection for every few megabytes of them, which more than doubles the
+ * CPU time of large writes. A large heap gets a smaller factor, or most of the broker's memory would be garbage.
  *
  * The flag is safe to set at runtime, because V8 reads it after each collection.
  */

@@ -2,8 +2,8 @@
  * Triggers minor garbage collections to free record batches early.
  *
  * V8 runs a minor collection only when its young generation is full. Large batches rarely fill the
- * young generation, because their bytes are stored outside the heap. Instead, Node 24 runs a major
- * collection, which marks the whole heap, after about every 60 MB of batches. A minor collection is
+ * young generation, because their bytes are stored outside the heap. Instead, V8 runs a major
+ * collection, which marks the whole heap, after about every 50 MB of batches. A minor collection is
  * much cheaper, so this module triggers one before a major collection would start.
  */
 import { getHeapStatistics } from 'node:v8';
@@ -57,8 +57,8 @@ export class MinorGcTrigger {
     const cameBytes = heldBytes - this.before;
     this.before = heldBytes;
     this.least = Math.min(this.least, heldBytes);
-    // Do not trigger a minor collection while a major collection is in its marking phase. In Node
-    // 24, V8 would then finish the marking in a single pause. It would also free the hidden classes
+    // Do not trigger a minor collection while a major collection is in its marking phase. V8
+    // would then finish the marking in a single pause. It would also free the hidden classes
     // of short-lived objects, and discard all optimized code that depends on those classes.
     if (heldBytes - this.least >= COLLECT_BYTES && !this.modules.isMarking()) {
       this.modules.collectYoung();

@@ -197,7 +197,6 @@ export const DURATIONS: readonly (readonly [file: string, seconds: number, stays
     ['unit/nodejs/lock-namespaces', 10],
     ['unit/nodejs/log-output', 6],
     ['unit/nodejs/minor-gc-trigger', 3],
-    ['unit/nodejs/young-generation-size', 6],
     ['unit/protocol/kafka/round-trip', 35],
     ['unit/raft/random-schedules', 12],
     ['unit/record/codecs', 22],

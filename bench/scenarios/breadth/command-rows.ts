@@ -21,7 +21,14 @@ const command = (...words: string[]) => repeating((stage) => stage.command(words
 
 /** Starts three brokers in a new directory, and stops them when they are ready. */
 async function startDev({ dist, cluster }: Stage): Promise<void> {
-  const words = ['dev', '--json', '--data', join(cluster.directory, newName('dev')), '--http-port', `${await freeDevPort()}`];
+  const words = [
+    'dev',
+    '--json',
+    '--data',
+    join(cluster.directory, newName('dev')),
+    '--http-port',
+    `${await freeDevPort()}`,
+  ];
   const dev = spawn(process.execPath, [join(dist, 'command/main.js'), ...words], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });

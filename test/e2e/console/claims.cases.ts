@@ -54,7 +54,10 @@ export const cases: ConsoleCases = (rig) => {
     await page.getByText('on 1 of 3 brokers').waitFor();
     expect(await page.innerText('main')).not.toMatch(/No writes|^0 records/m);
     await page.evaluate('location.hash = "/groups/shop"');
-    await page.getByText('The history of broker 2 and broker 3 could not be read.').first().waitFor();
+    await page
+      .getByText('The history of broker 2 and broker 3 could not be read.')
+      .first()
+      .waitFor();
     expect(await page.innerText('main')).not.toMatch(/There is no/);
   });
 
