@@ -257,7 +257,7 @@ describe('a connection', () => {
     await client.deleteTopic('a', TOPIC_ID);
     await client.addPartitions('a', 6, { topicId: TOPIC_ID });
     await client.alterTopicConfig('a', { 'retention.ms': '5', 'segment.ms': null }, expected);
-    await client.transferLeadership(demo0, nodeId(3));
+    await client.transferLeadership(demo0, nodeId(3), 7);
     const question = ClusterRequest.encode({ listMoves: {} }).finish();
     expect(ClusterResponse.decode(await client.administer(question)).moves).toEqual({ moves: [] });
     expect(asked).toEqual([
@@ -265,7 +265,7 @@ describe('a connection', () => {
       ['a', TOPIC_ID],
       ['a', 6, { topicId: TOPIC_ID }],
       ['a', { 'retention.ms': '5', 'segment.ms': null }, expected],
-      [demo0, 3],
+      [demo0, 3, 7],
       ['list-moves', {}],
     ]);
   });
