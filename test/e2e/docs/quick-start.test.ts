@@ -174,7 +174,7 @@ it.skipIf(chromiumPath === undefined)(
         seen.push('old leader');
       } else if (code.includes('dev kill')) {
         await page
-          .getByText(/^Broker [12] has been the leader since .* because broker 3 /)
+          .getByText(/^Broker [12] has been the leader since .* because .*broker 3\b/)
           .waitFor();
         seen.push('new leader');
       }
