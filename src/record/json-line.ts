@@ -6,7 +6,7 @@ const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
 let mayBeUtf8 = (_bytes: Uint8Array): boolean => true;
 
-/** Takes `isUtf8` of `node:buffer`. The decoder's exception costs ten times as much as a whole line. */
+/** Takes `isUtf8` of `node:buffer`. The decoder's exception costs more than the whole line. */
 export function installUtf8Check(isUtf8: (bytes: Uint8Array) => boolean): void {
   mayBeUtf8 = isUtf8;
 }
