@@ -35,7 +35,13 @@ export function decodeJson(bytes: Bytes): unknown {
 /** Returns the value, or `LargeIntegers`. */
 export function parseJson(text: string): unknown {
   const parsed = JSON.parse(text) as unknown;
-  return hasLargeNumber(parsed, []) ? (LargeIntegers.in(text, parsed) ?? parsed) : parsed;
+  if (!hasLargeNumber(parsed)) return parsed;
+  try {
+    checkJson(parsed, [], []);
+  } catch (error) {
+    throw error instanceof InvalidValue ? new InvalidValue('The number overflows.', error.path) : error;
+  }
+  return LargeIntegers.in(text, parsed) ?? parsed;
 }
 
 /** Returns a value that is encoded as `text` again, even if `JSON.rawJSON` wrote a part of that. */
@@ -47,19 +53,16 @@ export function decodeJsonExactly(text: string): unknown {
   );
 }
 
-/** Throws if one has overflowed. */
-function hasLargeNumber(value: unknown, path: PropertyKey[]): boolean {
-  if (typeof value === 'number') {
-    if (Number.isFinite(value)) return isLarge(value);
-    throw new InvalidValue('The number overflows.', path);
+/** Runs for every record, so it allocates nothing. */
+function hasLargeNumber(value: unknown): boolean {
+  if (typeof value !== 'object') return typeof value === 'number' && isLarge(value);
+  if (Array.isArray(value)) return value.some(hasLargeNumber);
+  for (const key in value) {
+    const inner = (value as Record<string, unknown>)[key];
+    if (typeof inner === 'string' || !hasOwnProperty.call(value, key)) continue;
+    if (hasLargeNumber(inner)) return true;
   }
-  let found = false;
-  forEachField(value, (key, inner) => {
-    path.push(key);
-    found = hasLargeNumber(inner, path) || found;
-    path.pop();
-  });
-  return found;
+  return false;
 }
 
 /** Leaves out the strings of an object, which are most fields and need no check. */
