@@ -13,7 +13,6 @@ import type { HandlerCall } from '../consumer/handler-call.ts';
 import { deadLetterError, isFinal } from '../consumer/handler-failure-policy.ts';
 import type { AttemptedRecord } from '../consumer/retries/retry-topic-router.ts';
 import { checkProtocol, groupOwnership } from '../consumer/select-group-protocol.ts';
-import { StartOffsets } from '../consumer/start-offsets.ts';
 import { retryTopicsOf } from '../consumer/validate-run-options.ts';
 import { deferred } from '../deferred.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
@@ -258,11 +257,12 @@ export class TypedConsumer<Value> implements TopicConsumer<Value> {
       await unlessAborted(core.connect(), signal);
       await core.subscribe({ topics: [this.parts.format.topic], fromBeginning });
     });
+    const lazy = startAt && (await import('../consumer/lazy-features.ts'));
     signal?.throwIfAborted();
     const started = deferred<void>();
     const topicRun: TopicRun = {
       deadLetters,
-      startOffsets: startAt && ((invoker) => new StartOffsets(this.context, invoker, startAt)),
+      startOffsets: lazy && ((invoker) => new lazy.StartOffsets(this.context, invoker, startAt)),
       isPaused: () => this.isPaused,
       started: started.resolve,
     };
