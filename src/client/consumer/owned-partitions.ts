@@ -535,7 +535,7 @@ export class OwnedPartitions {
     const { tp } = worker;
     // Register the handler as running before it starts. The handler may stop the consumer right
     // away, and `stop` must then see that this handler is running.
-    const { promise: handled, resolve: ended } = deferred<void>();
+    const { promise: handled, resolve: ended } = Promise.withResolvers<void>();
     const atWork = running.get(tp) ?? new Set();
     if (atWork.size === 0) running.set(tp, atWork);
     this.handling.add(handled);

@@ -171,9 +171,8 @@ export class RecordWorker implements Worker {
   }
 
   get isReady(): boolean {
-    if (!this.isOpen || this.options.isPaused()) return false;
-    const kind = this.scheduler.nextKind;
-    return kind !== undefined && this.delayMs(kind) <= 0;
+    const kind = this.isOpen ? this.scheduler.nextKind : undefined;
+    return kind !== undefined && !this.options.isPaused() && this.delayMs(kind) <= 0;
   }
 
   get isWaitingForRetry(): boolean {
@@ -216,8 +215,8 @@ export class RecordWorker implements Worker {
   }
 
   wake(): void {
-    this.lookAhead();
-    if (this.isReady) this.options.ready(this);
+    this.dueTimer?.cancel();
+    if (this.isOpen && !this.options.isPaused() && this.lookAhead()) this.options.ready(this);
   }
 
   /**
@@ -332,23 +331,23 @@ export class RecordWorker implements Worker {
     return this.host.invoker.delayMs(this.tp, this.scheduler.peek(kind).jobs[0]!.message);
   }
 
-  private lookAhead(): void {
+  /** Returns true if a record can start. */
+  private lookAhead(): boolean {
     this.dueTimer?.cancel();
-    if (!this.isOpen || this.options.isPaused()) return;
     for (;;) {
       this.readMore();
       this.catchUp?.read();
       const kind = this.scheduler.nextKind;
-      if (kind === undefined || !this.isOpen) return;
+      if (kind === undefined || !this.isOpen) return false;
       const delayMs = this.delayMs(kind);
-      if (delayMs <= 0) return;
+      if (delayMs <= 0) return true;
       // Only the current keys are sorted by offset, and so by the time at which they are due.
       if (delayMs === Infinity || kind !== 'current') {
         this.defer(this.scheduler.remove(kind), Math.min(delayMs, RECHECK_MS));
         continue;
       }
       this.dueTimer = this.options.clock.setTimer(delayMs, () => this.wake());
-      return;
+      return false;
     }
   }
 

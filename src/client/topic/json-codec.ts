@@ -39,7 +39,9 @@ export function parseJson(text: string): unknown {
   try {
     checkJson(parsed, [], []);
   } catch (error) {
-    throw error instanceof InvalidValue ? new InvalidValue('The number overflows.', error.path) : error;
+    throw error instanceof InvalidValue
+      ? new InvalidValue('The number overflows.', error.path)
+      : error;
   }
   return LargeIntegers.in(text, parsed) ?? parsed;
 }
