@@ -73,12 +73,19 @@ function describeAll(
   ignoredTitle: string,
 ): string[] {
   const rows = Object.entries(configs);
-  const ignored = rows.filter(([, row]) => row.hasEffect === false);
+  const ignoredByReason = Map.groupBy(
+    rows.filter(([, row]) => row.hasEffect === false),
+    ([, row]) => row.doc,
+  );
+  const ignored = Array.from(
+    ignoredByReason,
+    ([reason, same]) => `- ${same.map(([name]) => `\`${name}\``).join(', ')}: ${reason}`,
+  );
   return [
     ...rows.filter(([, row]) => row.hasEffect !== false).map(([name, row]) => describe(name, row)),
     `### ${ignoredTitle}\n`,
     IGNORED_INTRODUCTION,
-    `${ignored.map(([name, row]) => `- \`${name}\`: ${row.doc}`).join('\n')}\n`,
+    `${ignored.join('\n')}\n`,
   ];
 }
 

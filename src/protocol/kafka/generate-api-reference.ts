@@ -17,10 +17,9 @@ differences in behavior.
 - **Versions** are the versions that the broker decodes.
 - **Advertised** are the versions that ApiVersions reports. As in Kafka, Produce is advertised from version 0 although
   versions 0 to 2 are rejected, because librdkafka 2.0 would otherwise disable compression (KAFKA-18659).
-- **Flexible from** is the first version with compact lengths and tagged fields.
 
-| Key | API | Versions | Advertised | Flexible from |
-| --: | --- | --- | --- | --- |
+| Key | API | Versions | Advertised |
+| --: | --- | --- | --- |
 `;
 
 const NOTES = `
@@ -59,9 +58,8 @@ export function kafkaApiDoc(served: readonly ApiName[]): string {
 }
 
 function row(name: ApiName): string {
-  const { key, versions, flexibleFrom, announced } = APIS[name];
-  const flexible = Number.isFinite(flexibleFrom) ? String(flexibleFrom) : 'never';
-  return `| ${key} | ${name} | ${rangeText(versions)} | ${rangeText(announced)} | ${flexible} |`;
+  const { key, versions, announced } = APIS[name];
+  return `| ${key} | ${name} | ${rangeText(versions)} | ${rangeText(announced)} |`;
 }
 
 function rangeText({ min, max }: VersionRange): string {

@@ -16,7 +16,7 @@ describe('the command reference', () => {
   });
 
   it('includes subcommands, and omits hidden commands and options', () => {
-    expect(page('commands')).toContain('### `flotilla group dead-letters retry`');
+    expect(page('commands')).toContain('| `flotilla group dead-letters retry` |');
     expect(page('commands')).not.toMatch(/`flotilla complete`|--local-broker\b/);
   });
 });
