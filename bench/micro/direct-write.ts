@@ -5,7 +5,8 @@
  * O_DIRECT can write only whole blocks, and padding would change the segment format. So the partial
  * blocks at the start and end of an append still go through the page cache.
  *
- * docs/internals/storage.md discusses the results.
+ * Segments use the page cache, because O_DIRECT needs more calls for each write, and would make
+ * lagging consumers read from the disk.
  */
 import { constants, mkdtempSync, rmSync } from 'node:fs';
 import { open, type FileHandle } from 'node:fs/promises';

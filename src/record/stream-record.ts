@@ -1,6 +1,7 @@
 /**
  * The format of the records in the streams topic. The key is the stream's name, the value is the
- * appended data, and the header `stream` describes the change as JSON (docs/internals/streams.md).
+ * appended data, and the header `stream` describes the change as JSON
+ * (docs/internals/formats/streams.md).
  */
 import { z } from 'zod';
 import type { NewRecord } from './batch-builder.ts';

@@ -1,6 +1,6 @@
 /**
  * Recognizes the clients that need a workaround. This is the only part of the listener that depends
- * on which client library is connected. docs/internals/kafka-clients.md lists every rule.
+ * on which client library is connected. docs/internals/kafka-clients.md lists the workarounds.
  *
  * The software name in ApiVersions is not always available. kafka-go, aiokafka and older releases
  * of sarama send no name. kafkajs, kafka-python 2.0 and @platformatic/kafka send ApiVersions only

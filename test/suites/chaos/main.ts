@@ -1,6 +1,6 @@
 /**
  * `npm run suite -- chaos [--minutes N] [--seed S] [--faults a,b] [--smoke]`: runs real brokers and
- * clients under faults, and checks the clients' history (docs/internals/testing/chaos.md). Exits
+ * clients under faults, and checks the clients' history (docs/internals/testing/suites.md). Exits
  * with code 1 on a violation.
  */
 import { mkdtempSync } from 'node:fs';

@@ -3,31 +3,26 @@
  * bug, it runs the test suites that are expected to catch it, and prints one line per suite. It
  * exits with code 1 if any suite misses its bug.
  */
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { commandLine } from '../../support/command-line.ts';
 import { git } from '../../support/git.ts';
 import { isAffected } from './changed.ts';
 import { find } from './finders.ts';
 import { MUTANTS } from './mutants.ts';
-import { PlantedTree, PROJECT } from './planted-tree.ts';
-import { mutantsPage } from './page.ts';
+import { PlantedTree } from './planted-tree.ts';
 import { resultText, writeResults, type Result } from './results.ts';
 
 const { values, positionals } = commandLine({
-  usage: `npm run suite -- mutants [NAME... | --since COMMIT] [--write] [--sound] [--without KIND] | --page
+  usage: `npm run suite -- mutants [NAME... | --since COMMIT] [--write] [--sound] [--without KIND]
 
   --since COMMIT  runs the mutants whose source file or finder has changed since then
   --write         keeps the results in test/suites/mutants/found.txt
   --sound         runs the finders on the sources as they are: then none may find anything
   --without KIND  leaves out finders: model-check, swarm, storage-crashes or tests
-  --page          only writes docs/internals/testing/mutants.md
 
 Mutants: ${Object.keys(MUTANTS).join(', ')}`,
   takesNames: true,
   options: {
     write: { type: 'boolean', default: false },
-    page: { type: 'boolean', default: false },
     sound: { type: 'boolean', default: false },
     since: { type: 'string' },
     without: { type: 'string' },
@@ -59,10 +54,6 @@ function namesSince(commit: string | undefined): string[] {
 }
 
 async function main(): Promise<number> {
-  if (values.page) {
-    writeFileSync(join(PROJECT, 'docs/internals/testing/mutants.md'), mutantsPage(MUTANTS));
-    return 0;
-  }
   const names = positionals.length > 0 ? positionals : namesSince(values.since);
   const unknown = names.find((name) => MUTANTS[name] === undefined);
   if (unknown !== undefined) {

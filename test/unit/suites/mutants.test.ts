@@ -8,7 +8,6 @@ import { describe, expect, it } from 'vitest';
 import { isAffected } from '../../suites/mutants/changed.ts';
 import { MUTANTS } from '../../suites/mutants/mutants.ts';
 import { applyEdits } from '../../suites/mutants/planted-tree.ts';
-import { mutantsPage } from '../../suites/mutants/page.ts';
 import { notFound } from '../../suites/mutants/results.ts';
 import { KNOWN_FAULTS } from '../../support/known-faults.ts';
 
@@ -76,10 +75,5 @@ describe('the mutants (deliberate bugs for mutation testing)', () => {
 
   it('each have a stored result showing that their tests catch them (to record one, run `npm run suite -- mutants --write NAME`)', () => {
     expect(notFound(MUTANTS)).toEqual([]);
-  });
-
-  it('match the list in docs/internals/testing/mutants.md (to regenerate it, run `npm run suite -- mutants --page`)', () => {
-    const page = new URL('../../../docs/internals/testing/mutants.md', import.meta.url);
-    expect(readFileSync(page, 'utf8')).toBe(mutantsPage(MUTANTS));
   });
 });
