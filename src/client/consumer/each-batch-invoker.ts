@@ -91,15 +91,11 @@ export class EachBatchInvoker {
     const { tp } = worker;
     const { clock } = this.context.platform;
     const cursor = batch.cursor();
-    let [count, checkedMs] = [0, 0];
+    const isExact = (this.config.autoCommitInterval ?? this.config.autoCommitThreshold) != null;
+    let [count, checkedMs, hasTicked] = [0, 0, true];
     for (let message = cursor.next(); message !== undefined; message = cursor.next()) {
       if (!host.isRunning() || worker.isInterrupted || host.isPaused(tp)) return undefined;
-      // The lease and the turn read the clock three times, so check them once per millisecond.
-      const nowMs = clock.now();
-      if (nowMs !== checkedMs || count % CHECK_EVERY === 0) {
-        if (worker.isStale || (count > 0 && worker.isTurnOver)) return undefined;
-        checkedMs = nowMs;
-      }
+      if (hasTicked && (worker.isStale || (count > 0 && worker.isTurnOver))) return undefined;
       count += 1;
       const delayMs = invoker.delayMs(tp, message);
       if (delayMs > 0) {
@@ -119,7 +115,11 @@ export class EachBatchInvoker {
         if (setback) return setback;
       }
       worker.resolve(cursor.offset + 1, cursor.leaderEpoch);
-      const committing = host.autoCommitIfDue();
+      // The lease, the turn and the commit read the clock, so check them once per millisecond.
+      const nowMs = clock.now();
+      hasTicked = isExact || nowMs !== checkedMs || count % CHECK_EVERY === 0;
+      checkedMs = nowMs;
+      const committing = hasTicked ? host.autoCommitIfDue() : undefined;
       if (committing !== undefined) await committing;
     }
     worker.resolve(batch.endOffset);
