@@ -22,14 +22,12 @@ const SCENARIOS: Readonly<Record<string, string>> = {
   'fan-out': 'pushes to many WebSocket subscribers',
   feeds: "pages that each follow one user's records, beside NATS JetStream",
   fleet: 'many small producers and a few groups, beside Kafka and NATS or other builds',
-  'json-socket': 'JSON over a bare WebSocket, compared with the client',
   links: 'members and small writes on long, thin and lossy links, beside Kafka',
   memory: 'the throughput of brokers with a memory limit',
   queue: 'job queues, compared with BullMQ',
   'queue-neighbours': 'how a busy queue slows down offset commits',
   'start-cluster': 'the startup of a test cluster, and the time to the first record',
   streams: 'durable streams',
-  tls: 'the cost of TLS',
   'typed-topic': 'the consumers of a typed topic, compared with eachMessage',
 };
 

@@ -58,7 +58,10 @@ for (const size of (flags.small ? ['small'] : ['small', 'large']) satisfies Size
     if (row[size] === undefined) continue;
     const input = inputOf(row, size);
     const rounds = { rounds: flags.rounds, warmUps: 1 };
-    const [own, other] = await takeTurns(all, rounds, (build) => build.measure(row, input));
+    await using opened = new AsyncDisposableStack();
+    const measurements = [];
+    for (const build of all) measurements.push(opened.use(await build.open(row, input)));
+    const [own, other] = await takeTurns(measurements, rounds, (one) => one.measure());
     const medians = [own!, ...(other ? [other] : [])].map((costs) => median(totalOf(costs)));
     const base = totals.set(row, medians).get(yardstickOf(row));
     printRow([

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { TestAuthority } from '../../../test/support/certificates.ts';
 import { ClusterProcesses } from '../../../test/support/cluster-processes.ts';
+import { freePorts, HOST } from '../../../test/support/free-ports.ts';
 import type { Input, Row } from './row.ts';
 import { type Clients, Stage } from './stage.ts';
 
@@ -12,6 +13,16 @@ export interface Cost {
   readonly elapsed: number;
   readonly client: number;
   readonly brokers: number;
+}
+
+export interface Measurement extends AsyncDisposable {
+  measure(): Promise<Cost>;
+}
+
+interface Tls {
+  readonly authority: TestAuthority;
+  /** The port of each broker's listener with TLS. */
+  readonly ports: readonly number[];
 }
 
 /** Linux counts CPU time in hundredths of a second. */
@@ -38,31 +49,54 @@ export class Build implements AsyncDisposable {
     return new Build(dist, clients, await startCluster(dist, 'plain'));
   }
 
-  async measure(row: Row, input: Input): Promise<Cost> {
-    using authority = row.cluster === 'tls' ? new TestAuthority() : undefined;
-    await using own = row.cluster && (await startCluster(this.dist, row.cluster, authority));
-    const cluster = own ?? this.shared;
-    await using stage = new Stage(this.dist, this.clients, cluster);
-    const timed = await row.prepare(stage, input);
-    const before = clocksOf(cluster);
-    await timed();
-    const after = clocksOf(cluster);
-    const each = (clock: keyof Cost) => (after[clock] - before[clock]) / input.count;
-    return { elapsed: each('elapsed'), client: each('client'), brokers: each('brokers') };
+  /** The rounds share their topics, because filling and deleting one takes longer than a round. */
+  async open(row: Row, input: Input): Promise<Measurement> {
+    if (row.cluster === undefined) return this.prepare(row, input);
+    const measure = async (): Promise<Cost> => {
+      await using own = await this.prepare(row, input);
+      return await own.measure();
+    };
+    return { measure, [Symbol.asyncDispose]: async () => undefined };
   }
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.shared.stop();
   }
+
+  private async prepare(row: Row, input: Input): Promise<Measurement> {
+    await using owned = new AsyncDisposableStack();
+    const tls = row.cluster === 'tls' && {
+      authority: owned.use(new TestAuthority()),
+      ports: await freePorts(3),
+    };
+    const cluster = row.cluster
+      ? owned.use(await startCluster(this.dist, row.cluster, tls))
+      : this.shared;
+    const stage = owned.use(new Stage(this.dist, this.clients, cluster));
+    if (tls)
+      stage.useTls(
+        tls.ports.map((port) => `wss://${HOST}:${port}`),
+        tls.authority.caFile,
+      );
+    const timed = await row.prepare(stage, input);
+    const measure = async (): Promise<Cost> => {
+      const before = clocksOf(cluster);
+      await timed();
+      const after = clocksOf(cluster);
+      const each = (clock: keyof Cost) => (after[clock] - before[clock]) / input.count;
+      return { elapsed: each('elapsed'), client: each('client'), brokers: each('brokers') };
+    };
+    return Object.assign(owned.move(), { measure });
+  }
 }
 
-function startCluster(dist: string, kind: Row['cluster'], authority?: TestAuthority) {
-  const certificate = authority?.issue('broker');
+function startCluster(dist: string, kind: Row['cluster'], tls: Tls | false = false) {
+  const certificate = tls && tls.authority.issue('broker');
   return ClusterProcesses.start({
     commandOf: () => join(dist, 'command/main.js'),
     waitMsMax: WAIT_MS_MAX,
     settings: { 'group.initial.rebalance.delay.ms': 0, 'log.cleaner.backoff.ms': 100 },
-    settingsOf: ({ dataPath }) => ({
+    settingsOf: ({ dataPath, nodeId, httpPort }) => ({
       ...(kind === 'archive' && {
         'remote.storage.url': pathToFileURL(join(dataPath, '../archive')).href,
       }),
@@ -70,7 +104,11 @@ function startCluster(dist: string, kind: Row['cluster'], authority?: TestAuthor
         'peer.ssl': 'required',
         'ssl.certificate.location': certificate.certificateFile,
         'ssl.key.location': certificate.keyFile,
-        'ssl.ca.location': authority!.caFile,
+        'ssl.ca.location': tls.authority.caFile,
+        'listener.security.protocol.map': 'SECURE:SSL',
+        'http.host': null,
+        'http.port': null,
+        'http.listeners': `HTTP://${HOST}:${httpPort},SECURE://${HOST}:${tls.ports[nodeId - 1]}`,
       }),
     }),
   });

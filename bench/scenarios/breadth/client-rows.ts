@@ -24,7 +24,7 @@ const sendSingly: Work = (stage, topic, input) =>
   stage.send(topic, { ...input, perCall: 1 }, { width: 256 });
 const consume: Work = (stage, topic, { count }) => stage.consume(topic, count);
 const consumeAndValidate: Work = (stage, topic, { count }) =>
-  stage.consume(topic, count, (value) => Order.parse(JSON.parse(value)));
+  stage.consume(topic, count, { handle: (value) => Order.parse(JSON.parse(value)) });
 
 const sendTyped =
   (schema?: typeof Order | typeof OrderWithDefaults): Work =>

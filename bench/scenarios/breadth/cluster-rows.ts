@@ -1,4 +1,4 @@
-/** What brokers do by themselves: wide topics, compaction, uploads and TLS between them. */
+/** What brokers do by themselves: wide topics, compaction, uploads and TLS. */
 import { readdirSync, statSync } from 'node:fs';
 import { mkdir, open } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -97,7 +97,7 @@ export const CLUSTER_ROWS: readonly Row[] = [
     prepare: writing(sendAndUpload),
   },
   {
-    name: 'send-peer-tls',
+    name: 'send-tls',
     ...MANY,
     yardstick: 'send-cold',
     cluster: 'tls',

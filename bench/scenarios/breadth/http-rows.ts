@@ -44,9 +44,9 @@ const postToBareServer: Row['prepare'] = async (_, input) => {
   const server = createServer((posted, response) =>
     posted.resume().on('end', () => response.end('{}')),
   );
-  await once(server.listen(0, '127.0.0.1'), 'listening');
+  await once(server.listen(0, '127.0.0.1').unref(), 'listening');
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  return () => postEach(input, () => url).finally(() => server.close());
+  return () => postEach(input, () => url);
 };
 
 const post: Work = (stage, topic, input) =>

@@ -37,12 +37,16 @@ const scheduleAndDeliver: Work = async (stage, topic, input) => {
     const messages = numbers.map((n) => ({ key: `key-${n}`, value: input.order(n) }));
     return typed.schedule(messages, { delay: '1s' });
   });
-  await stage.consume(topic, input.count);
+  await stage.consume(topic, input.count, { groupId: topic });
 };
 
-const copy: Work = async (stage, topic, input) => {
-  await stage.consume(topic, input.count);
-  await stage.send(topic, input);
+const copy: Row['prepare'] = async (stage, input) => {
+  const [source, target] = [await stage.topic(), await stage.topic()];
+  await stage.send(source, input);
+  return async () => {
+    await stage.consume(source, input.count);
+    await stage.send(target, input);
+  };
 };
 
 /** The first attempt at each record fails. */
@@ -101,7 +105,7 @@ export const JOB_ROWS: readonly Row[] = [
     yardstick: 'send-single',
     prepare: writing(schedule(false)),
   },
-  { name: 'consume-and-send', ...SOME, prepare: reading(copy) },
+  { name: 'consume-and-send', ...SOME, prepare: copy },
   {
     name: 'schedule-deliver',
     ...SOME,

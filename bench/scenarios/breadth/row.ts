@@ -17,7 +17,7 @@ export interface Row extends Counts {
   readonly yardstick?: string;
   /** Gives the row a new cluster for each round. */
   readonly cluster?: 'plain' | 'tls' | 'archive';
-  /** Is not timed, and returns what is. */
+  /** Is not timed, and returns what is. That runs once in each round. */
   prepare(stage: Stage, input: Input): Promise<Timed>;
 }
 

@@ -1,6 +1,7 @@
-/** The cluster, clients and topics of one measurement. */
+/** The cluster, clients and topics of one row. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import type * as Client from '../../../src/client/index.ts';
@@ -16,6 +17,12 @@ export interface SendOptions {
   readonly shape?: (message: { key: string; value: string }, n: number) => Client.Message;
 }
 
+interface ConsumeOptions {
+  readonly handle?: (value: string) => unknown;
+  /** A new group by default. */
+  readonly groupId?: string;
+}
+
 let names = 0;
 
 export function newName(prefix: string): string {
@@ -27,7 +34,6 @@ export class Stage implements AsyncDisposable {
   readonly cluster: ClusterProcesses;
   kafka: Client.Kafka;
   private readonly clients: Clients;
-  private readonly topics: string[] = [];
 
   constructor(dist: string, clients: Clients, cluster: ClusterProcesses) {
     this.dist = dist;
@@ -41,10 +47,14 @@ export class Stage implements AsyncDisposable {
     this.kafka = new this.clients.browser.Kafka({ brokers: this.cluster.urls, logLevel: 0 });
   }
 
+  useTls(brokers: string[], caFile: string): void {
+    const ssl = { ca: readFileSync(caFile, 'utf8') };
+    this.kafka = new this.clients.node.Kafka({ brokers, ssl, logLevel: 0 });
+  }
+
   async topic(partitions = 12, configs = {}): Promise<string> {
     const topic = newName('topic');
     await this.cluster.createTopic(topic, partitions, configs);
-    this.topics.push(topic);
     return topic;
   }
 
@@ -59,8 +69,9 @@ export class Stage implements AsyncDisposable {
     await producer.disconnect();
   }
 
-  async consume(topic: string, count: number, handle?: (value: string) => unknown): Promise<void> {
-    const consumer = this.kafka.consumer({ groupId: newName('group') });
+  async consume(topic: string, count: number, options: ConsumeOptions = {}): Promise<void> {
+    const { handle, groupId = newName('group') } = options;
+    const consumer = this.kafka.consumer({ groupId });
     const { add, done } = countdown(count);
     await consumer.connect();
     await consumer.subscribe({ topic, fromBeginning: true });
@@ -91,7 +102,11 @@ export class Stage implements AsyncDisposable {
   /** Idle partitions and their files would add to the cost of later rows. */
   async [Symbol.asyncDispose](): Promise<void> {
     await this.kafka.close();
-    for (const topic of this.topics) await this.cluster.ask((client) => client.deleteTopic(topic));
+    await this.cluster.ask(async (client) => {
+      const topics = await client.describeTopics();
+      const own = topics.filter(({ name }) => /^(topic|group)-/.test(name));
+      await Promise.all(own.map(({ name }) => client.deleteTopic(name)));
+    });
   }
 }
 
