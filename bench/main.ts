@@ -1,6 +1,6 @@
 /**
  * `npm run bench -- NAME` runs a scenario, and `npm run bench -- micro NAME` a microbenchmark.
- * Without a name, it compares Flotilla with Kafka and NATS. See docs/reference/benchmarks.md.
+ * Without a name, it compares Flotilla with Kafka and NATS. See bench/README.md.
  */
 import { readdirSync } from 'node:fs';
 import { CliError } from '../src/cli/cli-error.ts';

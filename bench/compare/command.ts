@@ -1,4 +1,4 @@
-/** `npm run bench`: compares Flotilla with Apache Kafka and NATS, or with another build. See docs/reference/benchmarks.md. */
+/** `npm run bench`: compares Flotilla with Apache Kafka and NATS, or with another build. See bench/README.md. */
 import { InvalidArgumentError } from 'commander';
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
@@ -12,7 +12,6 @@ import {
   BASELINE,
   FLOTILLA,
   NODE_LOADS,
-  NODE_MAJOR,
   NODE_ROWS,
   PEERS,
   type NodeLoad,
@@ -74,8 +73,8 @@ export const compareCommand = benchCommand()
   .option('--install', 'download the systems that Flotilla is compared with')
   .option('--continue [file]', 'resume an interrupted run (default: the latest)')
   .option('--report [file]', 'print the table of a run without measuring (default: the latest)')
-  .option('--write', 'write the results into docs/reference/benchmarks.md and the README')
-  .option('--force', 'with --write, accept a short, incomplete, cold or disturbed run')
+  .option('--write', 'write the Node rows into docs/reference/benchmarks.md and the README')
+  .option('--force', 'with --write, accept a short, incomplete or disturbed run')
   .action(act);
 
 async function act(flags: Flags): Promise<void> {
@@ -179,10 +178,6 @@ function planNode(
   skipped: Record<string, string>,
 ): NodeResults | undefined {
   if (loads.length === 0) return undefined;
-  if (Number.parseInt(process.versions.node, 10) < NODE_MAJOR) {
-    skipped['node-*'] = `It requires Node ${NODE_MAJOR}.`;
-    return undefined;
-  }
   const versions = new Set<string>();
   const peers = (against === undefined ? PEERS : [BASELINE]).filter(({ library }) => {
     if (library === 'flotilla') return true;

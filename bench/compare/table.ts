@@ -1,4 +1,4 @@
-/** The generated part of docs/reference/benchmarks.md, which is also what a run prints at its end. */
+/** The table of the Java client's rows, which a run prints at its end. */
 import { median } from '../../src/cli/bench/throughput-latency-summary.ts';
 import type { Measurement, Results, Side } from './results.ts';
 import { selectRows, type Row } from './rows.ts';
@@ -12,7 +12,7 @@ import { judge } from './verdict.ts';
  */
 export const DISTURBANCE_PERCENT_MAX = 20;
 
-export function isDisturbed({ cpu }: Measurement): boolean {
+function isDisturbed({ cpu }: Measurement): boolean {
   return (Math.max(cpu.othersMs, cpu.idleSystemMs) * 100) / cpu.elapsedMs > DISTURBANCE_PERCENT_MAX;
 }
 

@@ -1,16 +1,14 @@
-/** `npm run bench -- availability`. See docs/reference/benchmarks.md for the method. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+/** `npm run bench -- availability`. See bench/README.md for the method. */
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { describeMachine, type MachineReport } from '../../src/cli/bench/machine-info.ts';
+import { describeMachine } from '../../src/cli/bench/machine-info.ts';
 import { parseAmount } from '../../src/cli/bench/option-value-parsers.ts';
 import { CliError } from '../../src/cli/cli-error.ts';
 import { interruption } from '../../src/cli/shutdown-signals.ts';
 import { BrokerNetwork, NETWORK_PROGRAMS } from '../../test/support/broker-network.ts';
-import { ROOT } from '../../test/support/built-command.ts';
 import { inNamespaces, missingPrograms } from '../../test/support/namespaces.ts';
 import { kafkaVersion, missingKafka } from '../peers/install.ts';
-import { assertOneCommit, refuse, replaceBetweenMarkers } from '../compare/publish.ts';
 import { JavaClient, javaCommand } from '../compare/java-client.ts';
 import { NODE_IDS, startFlotillaBrokers, startKafkaBrokers } from './availability/brokers.ts';
 import { FAULTS, type Fault } from './availability/faults.ts';
@@ -20,20 +18,17 @@ import { flotillaProbeCommand } from './availability/probe.ts';
 import { renderTable } from './availability/table.ts';
 import { benchCommand } from '../support/arguments.ts';
 
-const PAGE = join(ROOT, 'docs/reference/benchmarks.md');
 const NAMES = FAULTS.map(({ name }) => name);
 
 interface Flags {
   readonly faults: readonly Fault[];
   readonly scale: number;
-  readonly write?: true;
 }
 
 await benchCommand('availability')
   .description('Measures how long writes and reads stall during faults.')
   .option('--faults <names>', `some of ${NAMES.join(',')}`, parseFaults)
   .option('--scale <factor>', 'multiplies the durations', parseAmount(0.01, 10), 1)
-  .option('--write', 'write the table into docs/reference/benchmarks.md')
   .action((flags: Omit<Flags, 'faults'>) => run({ faults: FAULTS, ...flags }))
   .parseAsync();
 
@@ -52,7 +47,6 @@ async function run(flags: Flags): Promise<void> {
 /** Returns the exit code. */
 async function compare(flags: Flags, network: BrokerNetwork): Promise<number> {
   const machine = await describeMachine();
-  if (flags.write) assertPublishable(flags, machine);
   const signal = interruption();
   const startMs = performance.now();
   const measureAs = async (name: string, system: typeof measureKafka) => {
@@ -72,8 +66,6 @@ async function compare(flags: Flags, network: BrokerNetwork): Promise<number> {
   console.log(`\n${table}`);
   if (ours.faults.some(({ name, delayedSyncs }) => name.startsWith('slow') && delayedSyncs === 0))
     throw new CliError('The slow disks delayed no sync of Flotilla, so their rows are invalid.');
-  if (flags.write)
-    writeFileSync(PAGE, replaceBetweenMarkers(readFileSync(PAGE, 'utf8'), table, 'availability'));
   return ours.lost > 0 ? 1 : 0;
 }
 
@@ -91,13 +83,6 @@ async function measureKafka(java: JavaClient, options: MeasureOptions): Promise<
   const probeCommand = [...javaCommand(options.directory, ['-Xmx512M']), 'Probe', ...words];
   // The JVM takes longer than V8 to compile a broker.
   return await measure(brokers, { probeCommand, warmUpSeconds: 80 }, java, options);
-}
-
-function assertPublishable({ faults, scale }: Flags, machine: MachineReport): void {
-  if (faults.length < FAULTS.length || scale !== 1)
-    refuse('the run is not the standard one', 'omit --faults and --scale.');
-  assertOneCommit(machine);
-  if (machine.isDisturbed) refuse('other programs are busy', 'measure when the machine is idle.');
 }
 
 function parseFaults(text: string): Fault[] {

@@ -1,6 +1,6 @@
-/** `npm run bench -- feeds`. See docs/reference/benchmarks.md for the method. */
+/** `npm run bench -- feeds`. See bench/README.md for the method. */
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -9,9 +9,7 @@ import { describeMachine } from '../../src/cli/bench/machine-info.ts';
 import { parseAmount } from '../../src/cli/bench/option-value-parsers.ts';
 import { CliError } from '../../src/cli/cli-error.ts';
 import { parseInteger } from '../../src/cli/option-value-parsers.ts';
-import { ROOT } from '../../test/support/built-command.ts';
 import { ClusterProcesses } from '../../test/support/cluster-processes.ts';
-import { assertOneCommit, refuse, replaceBetweenMarkers } from '../compare/publish.ts';
 import { libraryRoot, NATS_SERVER } from '../peers/install.ts';
 import { benchCommand } from '../support/arguments.ts';
 import { startNats } from '../systems/nats.ts';
@@ -21,7 +19,6 @@ import { measure, type Sizes } from './feeds/measure.ts';
 import { measurePageLoads, probe, type LoadServers, type LoadSizes } from './feeds/page-loads.ts';
 import { renderLiveTable, renderLoadsTable } from './feeds/table.ts';
 
-const PAGE = join(ROOT, 'docs/reference/benchmarks.md');
 const STANDARD: Sizes & LoadSizes = {
   pages: 10_000,
   backlog: 200_000,
@@ -39,7 +36,6 @@ interface Flags extends Sizes, LoadSizes {
   readonly build?: string;
   readonly only?: 'flotilla' | 'nats';
   readonly natsServer: string;
-  readonly write?: true;
 }
 
 await benchCommand('feeds')
@@ -73,33 +69,20 @@ await benchCommand('feeds')
   .option('--build <path>', "the dist/command/main.js of another build's brokers")
   .addOption(new Option('--only <system>', 'measure one system').choices(['flotilla', 'nats']))
   .option('--nats-server <path>', 'another build of the NATS server', NATS_SERVER)
-  .option('--write', 'write the tables into docs/reference/benchmarks.md')
   .action(run)
   .parseAsync();
 
 async function run(flags: Flags): Promise<void> {
-  const { only, natsServer, part, build } = flags;
+  const { only, natsServer, part } = flags;
   if (process.platform !== 'linux') throw new CliError('The benchmark requires Linux.');
   if (only !== 'flotilla' && ![natsServer, libraryRoot('nats')].every(existsSync)) {
     throw new CliError('NATS is not installed.', 'install it with: npm run bench -- --install');
   }
   const machine = await describeMachine();
-  if (flags.write) {
-    const sizes = Object.keys(STANDARD) as (keyof typeof STANDARD)[];
-    if (only || build || sizes.some((name) => flags[name] !== STANDARD[name]))
-      refuse('the run is not the standard one', 'omit --only, --build and the sizes.');
-    assertOneCommit(machine);
-    if (machine.isDisturbed) refuse('other programs are busy', 'measure when the machine is idle.');
-  }
-  const report = (marker: string, table: string): void => {
-    console.log(`\n${table}`);
-    if (flags.write)
-      writeFileSync(PAGE, replaceBetweenMarkers(readFileSync(PAGE, 'utf8'), table, marker));
-  };
   if (part !== 'loads')
-    report('feeds', renderLiveTable(machine, flags, await onEach(flags, measure)));
+    console.log(`\n${renderLiveTable(machine, flags, await onEach(flags, measure))}`);
   if (part !== 'live')
-    report('page-loads', renderLoadsTable(machine, flags, await onEach(flags, measurePageLoads)));
+    console.log(`\n${renderLoadsTable(machine, flags, await onEach(flags, measurePageLoads))}`);
 }
 
 async function onEach<T>(flags: Flags, steps: Measure<T>): Promise<Map<string, T>> {

@@ -1,4 +1,4 @@
-/** `npm run bench -- fleet`. See docs/reference/benchmarks.md for the method. */
+/** `npm run bench -- fleet`. See bench/README.md for the method. */
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,7 +9,7 @@ import { CliError } from '../../src/cli/cli-error.ts';
 import { parseInteger } from '../../src/cli/option-value-parsers.ts';
 import { interruption, unlessInterrupted } from '../../src/cli/shutdown-signals.ts';
 import { builtCommand } from '../../test/support/built-command.ts';
-import { NODE_MAJOR, ROUNDS_MIN } from '../compare/node/plan.ts';
+import { ROUNDS_MIN } from '../compare/node/plan.ts';
 import { describeRun } from '../compare/table.ts';
 import { installedVersion, kafkaVersion, missingKafka } from '../peers/install.ts';
 import { benchCommand } from '../support/arguments.ts';
@@ -43,9 +43,7 @@ function parseRates(text: string): number[] {
 }
 
 async function run(builds: string[], flags: Flags): Promise<void> {
-  if (process.platform !== 'linux' || Number.parseInt(process.versions.node, 10) < NODE_MAJOR) {
-    throw new CliError(`The benchmark requires Linux and Node ${NODE_MAJOR}.`);
-  }
+  if (process.platform !== 'linux') throw new CliError('The benchmark requires Linux.');
   const missing = builds.find((main) => !existsSync(main));
   if (missing !== undefined) throw new CliError(`${missing} does not exist.`);
   const has = (name: Flags['only']): boolean =>

@@ -1,4 +1,4 @@
-/** `npm run bench -- links`. See docs/reference/benchmarks.md for the method. */
+/** `npm run bench -- links`. See bench/README.md for the method. */
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';

@@ -1,9 +1,6 @@
 /** What the Node comparison measures: its loads, and the pairs of client library and server. */
 import type { Figure, Figures } from '../rows.ts';
 
-/** The major version in config/docker/Dockerfile. */
-export const NODE_MAJOR = 26;
-
 export type NodeLoad = 'single' | 'batched' | 'consume' | 'latency';
 export type Library = 'flotilla' | 'kafkajs' | 'platformatic' | 'confluent' | 'nats';
 /** `theirs` is Kafka, or the build that `--against` names. */

@@ -1,12 +1,9 @@
 // Goal: the Node comparison survives a failing peer, and its summary names the best
 // peers. Method: a fake testbed and fake results.
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { Comparison } from '../../../bench/compare/node/comparison.ts';
-import { FLOTILLA, NODE_MAJOR, PEERS, type NodeResults } from '../../../bench/compare/node/plan.ts';
+import { FLOTILLA, PEERS, type NodeResults } from '../../../bench/compare/node/plan.ts';
 import { renderNodeMarkdown, renderSummary } from '../../../bench/compare/node-table.ts';
-import { ROOT } from '../../support/built-command.ts';
 import { publishableResults } from './results.ts';
 
 async function compare(start: NodeResults, failing?: string, rates: number[] = []) {
@@ -99,11 +96,5 @@ it('times bare synced writes after each latency round, and prints them beside th
   }));
   expect(renderNodeMarkdown(publishableResults(), { ...PLAN, diskRounds })).toContain(
     'had a p99 of 9 ms and a maximum of 90 ms',
-  );
-});
-
-it('is published from the Node version of the image', () => {
-  expect(readFileSync(join(ROOT, 'config/docker/Dockerfile'), 'utf8')).toContain(
-    `FROM node:${NODE_MAJOR}-`,
   );
 });

@@ -1,18 +1,18 @@
-// Goal: the benchmark table and chart show wins, losses and unclear rows as they were measured, and
+// Goal: the benchmark table shows wins, losses and unclear rows as they were measured, and
 // misleading results are not published.
 // Method: fake benchmark results, and temporary copies of the documentation pages.
-import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { renderChart } from '../../../bench/compare/chart.ts';
+import { renderNodeMarkdown } from '../../../bench/compare/node-table.ts';
 import { publish } from '../../../bench/compare/publish.ts';
 import { renderMarkdown } from '../../../bench/compare/table.ts';
 import { judge } from '../../../bench/compare/verdict.ts';
 import type { Results } from '../../../bench/compare/results.ts';
 import { selectRows } from '../../../bench/compare/rows.ts';
 import { ROOT } from '../../support/built-command.ts';
-import { CPU, measured, publishableResults, resultsOf } from './results.ts';
+import { measured, publishableResults, resultsOf } from './results.ts';
 
 function verdictOf(name: string, ours: number[], theirs: number[]) {
   const row = selectRows([name])[0]!;
@@ -67,31 +67,8 @@ describe('the table of benchmark results', () => {
   });
 });
 
-describe('the chart of benchmark results', () => {
-  it.each([
-    '>20,400 records/s <tspan class="note">(20,000 to 22,000)<',
-    '>Flotilla 2.0× higher<',
-    '>Kafka 2.0× higher<',
-    '>unclear<',
-    '>Throughput and latency of Flotilla and Kafka 4.4.0<',
-    `cores (${MIXED.machine.cpu})`,
-    'linear scale',
-    'A sync takes 0.1 ms',
-    'Kafka 4.4.0 does not sync',
-  ])('is labeled with the conditions of the run (expected text: %s)', (part) => {
-    expect(renderChart(MIXED)).toContain(part);
-  });
-
-  it('draws bars in proportion to their values', () => {
-    const bars = renderChart(MIXED).matchAll(/<rect class="(?:ours|theirs)".* width="(\d+\.\d)"/g);
-    const [, , ours, theirs] = [...bars].map(([, width]) => Number(width));
-    expect(ours! / theirs!).toBe(0.5);
-  });
-});
-
 describe('publishing benchmark results', () => {
   const good = publishableResults();
-  const chart = join('docs', 'benchmarks.svg');
 
   function copyPages(): string {
     const root = mkdtempSync(join(tmpdir(), 'flotilla-publish-'));
@@ -101,27 +78,14 @@ describe('publishing benchmark results', () => {
     return root;
   }
 
-  it('updates the README, the benchmarks page and the chart, replacing the previously published results', () => {
+  it('updates the README and the benchmarks page, replacing the previously published results', () => {
     const root = copyPages();
     const read = (path: string): string => readFileSync(join(root, path), 'utf8');
     publish({ ...good, machine: { ...good.machine, commit: 'dead00' } }, root);
     publish(good, root);
-    expect(read('docs/reference/benchmarks.md')).toContain(renderMarkdown(good));
+    expect(read('docs/reference/benchmarks.md')).toContain(renderNodeMarkdown(good, good.node!));
     expect(read('docs/reference/benchmarks.md')).not.toContain('dead00');
     expect(read('README.md').split('| From Node |')).toHaveLength(2);
-    expect(read('README.md')).not.toContain(chart);
-    expect(read(chart)).toBe(renderChart(good));
-  });
-
-  it('keeps the table and the chart of the Java client if only the Node rows were measured', () => {
-    const root = copyPages();
-    publish(good, root);
-    const machine = { ...good.machine, commit: 'dead00' };
-    publish({ ...good, machine, settings: { ...good.settings, rows: [] }, measurements: [] }, root);
-    const page = readFileSync(join(root, 'docs/reference/benchmarks.md'), 'utf8');
-    expect(page).toContain(renderMarkdown(good));
-    expect(page.split('dead00')).toHaveLength(2);
-    expect(readFileSync(join(root, chart), 'utf8')).toBe(renderChart(good));
   });
 
   it('states what is missing from a run that is published by force', () => {
@@ -136,23 +100,16 @@ describe('publishing benchmark results', () => {
     );
   });
 
-  const withCpu = (change: object) =>
-    good.measurements.map((one) => ({ ...one, cpu: { ...CPU, ...change } }));
-
   it.each<[string, Partial<Results>]>([
-    ['every row', { settings: { ...good.settings, rows: ['produce-1'] } }],
+    ['every Node row', { node: { ...good.node!, loads: ['consume'] } }],
     ['at least 10 rounds', { settings: { ...good.settings, rounds: 2 } }],
     ['another build', { settings: { ...good.settings, against: 'main.js' } }],
     ['one commit', { machine: { ...good.machine, commit: 'abc123 with changes' } }],
-    ['Kafka 4.4.0 was not warm', { warmUps: [{ side: 'theirs', seconds: 900, isWarm: false }] }],
-    ['incomplete', { measurements: good.measurements.slice(1) }],
     ['incomplete', { node: { ...good.node!, measurements: [] } }],
-    ['the image ships Node', { machine: { ...good.machine, node: 'v20.19.0' } }],
-    ['other programs', { measurements: withCpu({ othersMs: 300 }) }],
-    ['the idle system', { measurements: withCpu({ idleSystemMs: 300 }) }],
+    ['other programs', { machine: { ...good.machine, isDisturbed: true } }],
   ])('is rejected for unsuitable results, with a reason that contains "%s"', (reason, change) => {
     const root = copyPages();
     expect(() => publish({ ...good, ...change }, root)).toThrow(reason);
-    expect(existsSync(join(root, chart))).toBe(false);
+    expect(readFileSync(join(root, 'README.md'))).toEqual(readFileSync(join(ROOT, 'README.md')));
   });
 });

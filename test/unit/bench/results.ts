@@ -1,10 +1,4 @@
-import {
-  FLOTILLA,
-  NODE_LOADS,
-  NODE_MAJOR,
-  PEERS,
-  type NodeResults,
-} from '../../../bench/compare/node/plan.ts';
+import { FLOTILLA, NODE_LOADS, PEERS, type NodeResults } from '../../../bench/compare/node/plan.ts';
 import {
   FORMAT,
   type CpuUse,
@@ -32,7 +26,7 @@ export function resultsOf(
   return {
     format: FORMAT,
     settings: { rows, rounds, seconds: 4 },
-    machine: { ...MACHINE, commit: 'abc123', node: `v${NODE_MAJOR}.0.0` },
+    machine: { ...MACHINE, commit: 'abc123', isDisturbed: false },
     names: { ours: 'Flotilla', theirs: 'Kafka 4.4.0' },
     skipped: {},
     warmUps: [],
