@@ -1,4 +1,4 @@
-import { close, fdatasync, fstat, ftruncate, read, write, writev, type Stats } from 'node:fs';
+import { close, fdatasync, fstatSync, ftruncate, read, write, writev } from 'node:fs';
 import { DiskFault, type DiskFile } from '../platform/disk.ts';
 import { diskFaultOf } from './disk-fault.ts';
 import { plainBytes } from '../base/bytes.ts';
@@ -45,10 +45,7 @@ export class NodeFile implements DiskFile {
   }
 
   size(): Promise<number> {
-    return this.use(async () => {
-      const stats = await this.call<Stats>((done) => fstat(this.descriptor, done));
-      return stats.size;
-    });
+    return this.use(async () => this.sizeNow());
   }
 
   read(position: number, length: number): Promise<Uint8Array> {
@@ -81,15 +78,26 @@ export class NodeFile implements DiskFile {
   }
 
   truncate(size: number): Promise<void> {
-    return this.use(() => {
+    return this.use(async () => {
       this.beforeChange?.();
-      return this.call<void>((done) => ftruncate(this.descriptor, size, done));
+      // Most files that are emptied are new, and ext4 would still journal the truncation.
+      if (size === 0 && this.sizeNow() === 0) return;
+      await this.call<void>((done) => ftruncate(this.descriptor, size, done));
     });
   }
 
   close(): Promise<void> {
     this.closing ??= this.closeWhenIdle();
     return this.closing;
+  }
+
+  /** The kernel has the size of an open file in memory, so the thread pool would only add cost. */
+  private sizeNow(): number {
+    try {
+      return fstatSync(this.descriptor).size;
+    } catch (error) {
+      throw diskFaultOf(error, this.path);
+    }
   }
 
   private syncNow(): Promise<void> {

@@ -4,6 +4,7 @@
  * time, always based on the latest metadata.
  */
 import { messageOf } from '../../base/error-message.ts';
+import { mapConcurrently } from '../../base/map-concurrently.ts';
 import { partitionKey, type PartitionId, type PartitionKey } from '../../model/topic-partition.ts';
 import type { Uuid } from '../../model/ids.ts';
 import type { ReplicaId } from '../../model/log-entry.ts';
@@ -119,7 +120,7 @@ export class ReplicaReconciler {
       if (this.isCurrent && !this.hasTakenLeftovers) await this.takeLeftovers();
       const wanted = this.wanted();
       const { conflicting, others } = this.unwanted(wanted);
-      for (const some of groupsOf(conflicting)) await this.closeAll(some);
+      await this.closeAll(conflicting);
       // Remove the state that deleted partitions left behind. Errors can be ignored, because at
       // worst the tombstone of a deleted partition stays on disk for longer. A failure of the store
       // for Raft terms and votes is reported by the store itself.
@@ -129,9 +130,9 @@ export class ReplicaReconciler {
       const specs = [...wanted]
         .filter(([key, spec]) => !this.configure(key, spec))
         .map(([, spec]) => spec);
-      for (const some of groupsOf(specs)) await Promise.all(some.map((spec) => this.open(spec)));
-      for (const some of groupsOf(others)) {
-        await this.closeAll(some);
+      await mapConcurrently(specs, AT_ONCE, (spec) => this.open(spec));
+      for (let at = 0; at < others.length; at += AT_ONCE) {
+        await this.closeAll(others.slice(at, at + AT_ONCE));
         // Stop removing replicas for now if the metadata has changed again. A deleted topic may
         // have had thousands of partitions, and a new topic should not have to wait until all of
         // them are removed.
@@ -185,7 +186,7 @@ export class ReplicaReconciler {
   }
 
   private async closeAll(some: readonly Opened[]): Promise<void> {
-    await Promise.all(some.map((opened) => this.close(opened)));
+    await mapConcurrently(some, AT_ONCE, (opened) => this.close(opened));
   }
 
   /**
@@ -252,8 +253,4 @@ export class ReplicaReconciler {
 /** Returns the default name of a partition's directory. See host/files/partition-directories.ts. */
 function directoryOf({ topic, id }: Pick<Opened, 'topic' | 'id'>): string {
   return `${topic}-${id.partition}`;
-}
-
-function* groupsOf<T>(all: readonly T[]): Generator<readonly T[], void, undefined> {
-  for (let at = 0; at < all.length; at += AT_ONCE) yield all.slice(at, at + AT_ONCE);
 }

@@ -76,8 +76,7 @@ export interface RecoveredDirectory {
 
 export async function recoverDirectory(options: RecoveryOptions): Promise<RecoveredDirectory> {
   const { disk, directory } = options;
-  await finishIntents(options);
-  const names = await listOrMakeDirectory(disk, directory);
+  const names = await finishIntents(options);
   const segmentNames = segmentNamesOf(directory, names);
   const newest = newestSegmentIn(names);
   if (newest !== undefined && !segmentNames.includes(newest)) {
@@ -181,25 +180,17 @@ async function removeLeftovers(
  * an intent file that describes it, and this function looks for those files.
  *
  * If it finds the intent file `reset`, the whole log was being replaced. The old files might be
- * damaged, so they are not read.
+ * damaged, so they are not read. Returns the names of the files that the directory has afterwards.
  */
-export async function finishIntents({
-  disk,
-  directory,
-  identity,
-  logger,
-  journaled,
-}: Pick<
-  RecoveryOptions,
-  'disk' | 'directory' | 'identity' | 'logger' | 'journaled'
->): Promise<void> {
+async function finishIntents(options: RecoveryOptions): Promise<string[]> {
+  const { disk, directory, identity, logger, journaled } = options;
   const names = await listOrMakeDirectory(disk, directory);
   if (names.includes(RESET)) {
     await readIfValid(disk, `${directory}/${RESET}`, (bytes) => decodeLogStart(identity, bytes));
     logger.warn('log-reset-finished', { directory });
     await journaled?.forget();
     await finishReset(disk, directory);
-    return;
+    return listOrMakeDirectory(disk, directory);
   }
   // Finish an interrupted segment swap before removing temporary files, because the replacement
   // segment looks like a temporary file.
@@ -209,7 +200,7 @@ export async function finishIntents({
     );
     logger.warn('log-swap-finished', { directory, segment: swap.name });
     await recoverSwap(disk, directory, { names, swap });
-    return finishIntents({ disk, directory, identity, logger, journaled });
+    return finishIntents(options);
   }
   for (const name of names) {
     if (name.endsWith(TEMPORARY_SUFFIX)) await disk.remove(`${directory}/${name}`);
@@ -221,6 +212,7 @@ export async function finishIntents({
     logger.warn('log-rewrite-finished', { directory, bytes: rewrite.bytes.length });
     await finishRewrite(disk, directory, rewrite);
   }
+  return names.filter((name) => name !== REWRITE && !name.endsWith(TEMPORARY_SUFFIX));
 }
 
 /**
@@ -292,6 +284,8 @@ async function reopen(
     return !indexed.has(stem);
   };
   const stale = names.filter(isStale);
+  // The directory of a new log has just been synced for its `log-start`.
+  if (stale.length === 0 && !names.includes(LOG_START)) return;
   for (const name of stale) await disk.remove(`${directory}/${name}`);
   // Make the removals durable. The previous process might also have crashed after it created a
   // segment and before it synced the directory, and this sync covers that case too.
