@@ -1,11 +1,5 @@
 /** The listeners for HTTP and WebSocket, with the limits that they share. */
-import {
-  createServer,
-  type IncomingMessage,
-  type Server,
-  type ServerResponse,
-  STATUS_CODES,
-} from 'node:http';
+import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
 import type { AddressInfo, Socket } from 'node:net';
 import type { Server as TlsServer, TlsOptions } from 'node:tls';
@@ -65,6 +59,7 @@ import { streamRoutes } from './streams/durable-streams-routes.ts';
 import { topicRoutes } from './topics/topic-records-route.ts';
 import { viewsOf } from './views.ts';
 import { trackSockets } from './open-sockets.ts';
+import { createServer, STATUS_CODES } from './node-http.ts';
 
 export interface HttpListener extends Address {
   /**

@@ -2,12 +2,13 @@
  * Serves the health probes while a new broker is waiting for the other brokers of its cluster and
  * has not formatted its data directory yet.
  */
-import { createServer, type RequestListener, type Server } from 'node:http';
+import type { RequestListener, Server } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
 import { guardServer } from '../../platform/connection-guard.ts';
 import type { Logger } from '../../platform/logger.ts';
 import { listen, takePrefixOff, type HttpListener } from './server.ts';
 import { trackSockets } from './open-sockets.ts';
+import { createServer } from './node-http.ts';
 
 export interface WaitingServerOptions {
   readonly listeners: readonly HttpListener[];

@@ -2,7 +2,7 @@
  * Handles WebSocket upgrades and creates a session for each accepted connection. All checks run
  * before the `ws` library sees any data.
  */
-import { type IncomingMessage, STATUS_CODES } from 'node:http';
+import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { WebSocketServer, type WebSocket } from 'ws';
 import { SETTINGS } from '../../config/settings.ts';
@@ -36,6 +36,7 @@ import type { ClientSession, ListenerContext } from './client-session.ts';
 import { type PingedClient, PingMonitor } from './ping-monitor.ts';
 import { ServerConnection } from './server-connection.ts';
 import type { WsConnection } from '../../websocket/ws-connection.ts';
+import { STATUS_CODES } from '../http/node-http.ts';
 
 export interface GatewayLimits extends AddressLimitsOptions {
   readonly connectionsMax: number;

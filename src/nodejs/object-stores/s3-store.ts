@@ -6,7 +6,7 @@
 import { AwsV4Signer } from 'aws4fetch';
 import { createHash } from 'node:crypto';
 import { setMaxListeners } from 'node:events';
-import http from 'node:http';
+import type { Agent, ClientRequest, IncomingMessage } from 'node:http';
 import https from 'node:https';
 import { setImmediate as nextTurn, setTimeout as delay } from 'node:timers/promises';
 import { messageOf } from '../../base/error-message.ts';
@@ -20,6 +20,9 @@ import {
 } from '../../platform/object-store.ts';
 import type { S3Credentials } from './s3-credentials.ts';
 import { errorCodeOf, parseListPage, type ListPage, errorMessageOf } from './s3-xml.ts';
+
+// An `import` would load undici (gateway/http/node-http.ts).
+const http = process.getBuiltinModule('node:http');
 
 export interface S3Options {
   readonly bucket: string;
@@ -81,7 +84,7 @@ export class S3Store implements ObjectStore {
   private readonly options: S3Options;
   readonly bucketUrl: string;
   private readonly transport: typeof http | typeof https;
-  private readonly agent: http.Agent;
+  private readonly agent: Agent;
   private readonly signingKeys = new Map<string, ArrayBuffer>();
   private readonly closing = new AbortController();
   /** How far the server's clock is ahead. It is measured when the server rejects a request's time. */
@@ -299,7 +302,7 @@ function bucketUrlOf({ bucket, endpoint, region }: S3Options): string {
 
 /** Writes in steps, because Node reports nothing until everything that is queued has been sent. */
 async function writeBody(
-  request: http.ClientRequest,
+  request: ClientRequest,
   chunks: readonly Uint8Array[],
   progressed: () => void,
 ): Promise<void> {
@@ -322,7 +325,7 @@ async function writeBody(
 }
 
 async function readResponse(
-  response: http.IncomingMessage,
+  response: IncomingMessage,
   progressed: () => void,
 ): Promise<Omit<Response, 'credentials'>> {
   const chunks: Buffer[] = [];
