@@ -87,9 +87,9 @@ export function recordOf(fields: Fields, line: Uint8Array, nowMs: number): JsonR
   if (!isWhole(timestampMs, -1) || timestampMs > TIMESTAMP_MS_MAX) {
     throw wrong('timestampMs', timestampMs);
   }
-  const record = { key: key ?? null, value, timestampMs };
-  if (headers === undefined) return { record, partition };
-  return { record: { ...record, headers: headersOf(headers) }, partition };
+  if (headers === undefined) return { record: { key: key ?? null, value, timestampMs }, partition };
+  const record = { key: key ?? null, value, timestampMs, headers: headersOf(headers) };
+  return { record, partition };
 }
 
 export function fieldsOf(line: Uint8Array): Fields {

@@ -7,7 +7,7 @@ import { shellOperand } from '../../base/shell-quoting.ts';
 import { type JsonRecord, NoRecord, parseJsonRecord } from '../../gateway/json-record.ts';
 import type { WriteRules } from '../../model/write-rules.ts';
 import { orAborted } from '../../platform/timers.ts';
-import { BatchBuilder, type NewRecord } from '../../record/batch-builder.ts';
+import { BatchBuilder } from '../../record/batch-builder.ts';
 import type { Compress } from '../batch-compression.ts';
 import { CliError } from '../cli-error.ts';
 import { LineSplitter } from './line-splitter.ts';
@@ -30,6 +30,11 @@ const HELD_BYTES_MAX = 64 << 20;
 const HELD_MS_MAX = 5000;
 /** Only exported records have offsets. Other lines in a pipe are written without delay. */
 const EXPORTED = /"offset": ?\d/;
+/** Quotes inside a string are escaped, so these match only fields. An escape could hide a name. */
+const NUMBERS = /"(partition|timestampMs)"\s*:\s*([-\d][-+.\deE]*)/g;
+const OWN_KEY = /^\s*\{[^[{]*"key(?:Base64)?"\s*:\s*"/;
+const NULL_KEY = /"key"\s*:\s*null/;
+const ESCAPED_LETTER = /\\u00[4-7]/;
 const NO_TIMESTAMP = -1;
 const DAY_MS = 86_400_000;
 
@@ -71,10 +76,12 @@ async function checkLines(job: Import, input: Chunks): Promise<void> {
     line: (bytes) => lines.push(bytes),
     tooLong: (sizeBytes) => lines.push(sizeBytes),
   });
+  const isSureToFit = screenOf(job);
   let count = 0;
   const check = async (): Promise<void> => {
     for (const line of lines.splice(0)) {
       count += 1;
+      if (typeof line !== 'number' && isSureToFit(line)) continue;
       const misfit = typeof line === 'number' ? tooLarge(job, line) : await misfitOf(job, line);
       if (misfit === undefined) continue;
       const sentence = `Line ${count} does not fit "${job.topic}": ${misfit.why}. Nothing was sent.`;
@@ -97,6 +104,33 @@ async function* readableText(input: Chunks, encoding: string): AsyncGenerator<Ui
   } catch (error) {
     if (!(error instanceof CliError)) throw error;
   }
+}
+
+/**
+ * Returns a test that spares most lines from being parsed twice. It takes every field with a name
+ * that matters for one of the record's own, even inside the value, so it errs only toward false.
+ */
+function screenOf(job: Import): (line: Uint8Array) => boolean {
+  const { rules, headers, messageBytesMax } = job;
+  const partitionEnd = job.keepsPartitions ? job.partitionCount : Infinity;
+  // JSON's punctuation is longer than a record's lengths, apart from a few bytes for a long header.
+  const empty = { key: null, value: null, timestampMs: 0, headers };
+  const lineBytesMax = (messageBytesMax - loneBatchBytes(empty, Infinity)) / 2;
+  return (line) => {
+    if (line.length > lineBytesMax) return false;
+    const text = Buffer.from(line.buffer, line.byteOffset, line.length).toString('latin1');
+    if (ESCAPED_LETTER.test(text)) return false;
+    if (rules.needsKeys && (!OWN_KEY.test(text) || NULL_KEY.test(text))) return false;
+    for (let found; (found = NUMBERS.exec(text));) {
+      const number = Number(found[2]);
+      const fits =
+        found[1] === 'partition' ? number < partitionEnd : !wrongTime(job, number, Date.now());
+      if (fits) continue;
+      NUMBERS.lastIndex = 0;
+      return false;
+    }
+    return true;
+  };
 }
 
 interface Misfit {
@@ -135,7 +169,8 @@ async function misfitOf(job: Import, line: Uint8Array): Promise<Misfit | undefin
     builder.append(record);
     sizeBytes = (await compress(builder.finish())).length;
   }
-  return sizeBytes > messageBytesMax ? tooLarge(job, sizeBytes) : wrongTime(job, record, nowMs);
+  if (sizeBytes > messageBytesMax) return tooLarge(job, sizeBytes);
+  return wrongTime(job, record.timestampMs, nowMs);
 }
 
 function tooLarge({ topic, messageBytesMax }: Import, sizeBytes: number): Misfit {
@@ -145,10 +180,14 @@ function tooLarge({ topic, messageBytesMax }: Import, sizeBytes: number): Misfit
   };
 }
 
-function wrongTime({ topic, rules }: Import, record: NewRecord, nowMs: number): Misfit | undefined {
-  if (record.timestampMs === NO_TIMESTAMP) return undefined;
-  const side = record.timestampMs < nowMs ? 'before' : 'after';
-  const distanceMs = Math.abs(record.timestampMs - nowMs);
+function wrongTime(
+  { topic, rules }: Import,
+  timestampMs: number,
+  nowMs: number,
+): Misfit | undefined {
+  if (timestampMs === NO_TIMESTAMP) return undefined;
+  const side = timestampMs < nowMs ? 'before' : 'after';
+  const distanceMs = Math.abs(timestampMs - nowMs);
   if (distanceMs <= rules.timestampMsMax[side]) return undefined;
   const config = `message.timestamp.${side}.max.ms`;
   const days = Math.ceil(distanceMs / DAY_MS) + 1;

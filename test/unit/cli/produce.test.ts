@@ -329,6 +329,25 @@ test.each(MISFITS)(
   },
 );
 
+test.each([
+  '{"key":"k","value":"v", "partition" : 0.5e1}',
+  '{"key":"k","value":"v","p\\u0061rtition":5}',
+  '{"key":"k","value":{"partition":0},"partition":0,"partition":5}',
+  '{"value":{"key":"k"}}',
+  '{"value":"v","headers":[{"key":"k"}]}',
+  '{"key":"k","value":"v","key" : null}',
+])('the check of an import finds the misfit in %s, but none inside a value', async (misfit) => {
+  const broker = new MemoryBroker();
+  vi.spyOn(broker, 'describeTopicConfig').mockResolvedValue([
+    { name: 'cleanup.policy', value: 'compact' },
+  ]);
+  const lines = ['{"value":{"partition":9,"key":null},"key":"k"}\n', misfit];
+  await expect(produce(broker, lines, { format: 'json' }, 'file')).rejects.toThrow(
+    /^Line 2 does not fit/,
+  );
+  expect(broker.values()).toEqual([]);
+});
+
 test.each(['file', 'pipe'] as const)(
   'with --repartition, an export of six partitions fits into two, by key (from a %s)',
   async (from) => {
