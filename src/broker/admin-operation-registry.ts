@@ -10,11 +10,8 @@ export { deleteRecords } from './admin-operations/delete-records.ts';
 export { describeSelf } from './admin-operations/describe-local-broker.ts';
 export { explainAccess } from './admin-operations/explain-authorization-decision.ts';
 export { finalizeUpgrade } from './admin-operations/finalize-upgrade.ts';
-export {
-  changeGroupConfigs,
-  groupConfigs,
-  listConfiguredGroups,
-} from './admin-operations/group-configs.ts';
+export { groupConfigs } from './admin-operations/describe-group-configs.ts';
+export { changeGroupConfigs, listConfiguredGroups } from './admin-operations/group-configs.ts';
 export { describeGroupHistory } from './admin-operations/describe-group-history.ts';
 export { listAcls } from './admin-operations/list-acls.ts';
 export { listBrokers } from './admin-operations/list-brokers.ts';

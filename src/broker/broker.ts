@@ -4,6 +4,8 @@
  * most once.
  */
 import { messageOf } from '../base/error-message.ts';
+import { describeGroupConfigs } from '../metadata/check-group-configs.ts';
+import { ownGroupConfigs } from '../metadata/group-configs.ts';
 import { BrokerError } from '../model/errors.ts';
 import { offset, term, type NodeId, type Offset, type Uuid } from '../model/ids.ts';
 import {
@@ -158,6 +160,8 @@ export class Broker implements LocalBroker {
       leaderTerms: history.replicas.leaderTerms,
       randomBytes: (length) => random.bytes(length),
       describeSettings: () => settings.describeBroker(self),
+      describeGroupConfigs: (image, groupId) =>
+        describeGroupConfigs(ownGroupConfigs(image, groupId), this.modules.config),
       describeLogs: () => this.own.describeLogs(),
       image: () => metadata.image,
       storedImage: () => metadata.storedImage,

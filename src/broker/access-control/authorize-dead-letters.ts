@@ -7,7 +7,8 @@ import { readSetting } from '../../config/setting-definition.ts';
 import { GROUP_SETTINGS } from '../../metadata/group-configs.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { BrokerApi, ShareApi } from '../../api/broker-api.ts';
-import { groupConfigs, type GroupConfigsChange } from '../admin-operations/group-configs.ts';
+import { groupConfigs } from '../admin-operations/describe-group-configs.ts';
+import type { GroupConfigsChange } from '../admin-operations/group-configs.ts';
 import type { Access } from './authorizer-types.ts';
 import { checkWholeWrite, mayReadWhole } from './authorize-keys.ts';
 

@@ -1,27 +1,21 @@
 /**
- * Admin operations that read and change group configs (metadata/group-configs.ts). The broker that
+ * Admin operations that list and change group configs (metadata/group-configs.ts). The broker that
  * handles a change checks the new values against the limits in its own settings.
  */
 import { checkGroupId } from '../../features/groups/state/validate-requests.ts';
-import { checkedGroupConfigs, describeGroupConfigs } from '../../metadata/check-group-configs.ts';
+import { checkedGroupConfigs } from '../../metadata/check-group-configs.ts';
 import {
   changeOfGroupConfigs,
   groupsWithConfigs,
   ownGroupConfigs,
 } from '../../metadata/group-configs.ts';
-import type { GroupConfigEntry } from '../../model/group-configs.ts';
-import type { Resource } from '../access-control/authorizer-types.ts';
 import { targetOf } from '../access-control/acl/authorization-error.ts';
 import type { OperationContext } from './operation-context.ts';
 import { changeEntries } from './change-entries.ts';
 import { latestImage } from './latest-image.ts';
 import { operation, type AuditedChange } from './define-admin-operation.ts';
 import { responseIn, DONE, emptyIn, requestIn } from './codecs.ts';
-import { readJson } from '../../cluster/broker-query.ts';
-
-interface OfGroup {
-  readonly groupId: string;
-}
+import { groupOf, type OfGroup } from './describe-group-configs.ts';
 
 export interface GroupConfigsChange extends OfGroup {
   /** The new values by config name. `null` resets a config to its default. */
@@ -30,32 +24,6 @@ export interface GroupConfigsChange extends OfGroup {
   readonly replacesAll?: boolean;
   readonly validateOnly?: boolean;
 }
-
-function groupOf({ groupId }: OfGroup): Resource {
-  return { kind: 'group', name: groupId };
-}
-
-/** Works for any group id, whether the group exists or not. */
-export const groupConfigs = operation({
-  name: 'group-configs',
-  needs: 'describe-configs',
-  subjectOf: groupOf,
-  request: requestIn(
-    'groupConfigs',
-    ({ groupId }): OfGroup => ({ groupId: groupId ?? '' }),
-    ({ groupId }) => ({ groupId }),
-  ),
-  answer: responseIn(
-    'groupConfigs',
-    ({ configs }) => readJson<readonly GroupConfigEntry[]>(configs, Array.isArray) ?? [],
-    (configs) => ({ configs: JSON.stringify(configs) }),
-  ),
-  execute: async (broker, { groupId }) => {
-    checkGroupId(groupId, true);
-    const own = ownGroupConfigs(await latestImage(broker), groupId);
-    return describeGroupConfigs(own, broker.config);
-  },
-});
 
 /** Lists the ids of the groups that override at least one config. */
 export const listConfiguredGroups = operation({

@@ -13,6 +13,7 @@ import type { EntriesChange, EntryBefore } from '../../metadata/entries.ts';
 import type { MetadataImage } from '../../metadata/metadata-image.ts';
 import type { Growth } from '../../metadata/internal-topic-growth.ts';
 import type { MetadataRequest } from '../../metadata/controller-requests.ts';
+import type { GroupConfigEntry } from '../../model/group-configs.ts';
 import type { NodeId } from '../../model/ids.ts';
 import type { LogDirectory } from '../../model/log-directory-description.ts';
 import type { ReplicaState } from '../../model/replica-state.ts';
@@ -77,6 +78,10 @@ export interface OperationContext extends StreamWriteContext {
   readonly pendingGrowths: () => readonly Growth[];
   /** This broker's own settings. */
   readonly describeSettings: () => readonly ConfigEntry[];
+  readonly describeGroupConfigs: (
+    image: MetadataImage,
+    groupId: string,
+  ) => readonly GroupConfigEntry[];
   /** The contents of this broker's data directory. */
   readonly describeLogs: () => LogDirectory;
   readonly image: () => MetadataImage;

@@ -13,11 +13,11 @@ export function registerCompletion(program: Command): void {
 
 /**
  * Registers the hidden command that the shell completion scripts call. `buildProgram` builds the
- * whole command tree or, if `first` is given, only the subtree of that top-level command.
+ * whole command tree or only the part that the finished words name.
  */
 export function registerComplete(
   program: Command,
-  buildProgram: (first?: string) => Promise<Command>,
+  buildProgram: (...finished: string[]) => Promise<Command>,
 ): void {
   program
     .command('complete', { hidden: true })
@@ -29,7 +29,7 @@ export function registerComplete(
         import('../completion/compute-completions.ts'),
         import('../completion/fetch-resource-names.ts'),
       ]);
-      const known = await buildProgram(words.length > 1 ? words[0] : undefined);
+      const known = await buildProgram(...words.slice(0, -1));
       const found = await complete(known, words, (kind, options) =>
         readNames(kind, options, patienceMs),
       );

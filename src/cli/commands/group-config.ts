@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
-import { changeGroupConfigs, groupConfigs } from '../../broker/admin-operations/group-configs.ts';
+import { groupConfigs } from '../../broker/admin-operations/describe-group-configs.ts';
+import { changeGroupConfigs } from '../../broker/admin-operations/group-configs.ts';
 import { addChangeOptions, changesOf, CONFIG_COLUMNS, type ConfigOptions } from '../configs.ts';
 import { describeGroup } from '../group/group-offsets.ts';
 import { addReadingOptions, changeCluster, printRows, readFromCluster } from '../output-options.ts';

@@ -47,8 +47,6 @@ import {
 } from '../output-options.ts';
 import { printNotice, writeOutput } from '../output/stdout.ts';
 import { renderJson, renderTable, type Column, oneLine } from '../output/table.ts';
-import { registerDeadLetters } from './dead-letters.ts';
-import { registerGroupConfig } from './group-config.ts';
 import { partitionSizes } from '../../broker/admin-operations/describe-topic-sizes.ts';
 import { lookUpDeadLetters } from '../dead-letters/find-topic.ts';
 import { countDeadLetters } from '../../client/dead-letters/count-dead-letters.ts';
@@ -131,7 +129,7 @@ const SEEK_COLUMNS: readonly Column<SeekStep>[] = [
   { head: 'TO', cell: (step) => step.to },
 ];
 
-export function registerGroup(program: Command): void {
+export async function registerGroup(program: Command, subcommand?: string): Promise<void> {
   const group = program
     .command('group')
     .description(
@@ -143,8 +141,10 @@ export function registerGroup(program: Command): void {
   registerHistory(group);
   registerDelete(group);
   registerSeek(group);
-  registerGroupConfig(group);
-  registerDeadLetters(group);
+  // The others load all settings and a producer.
+  if (group.commands.some((command) => command.name() === subcommand)) return;
+  (await import('./group-config.ts')).registerGroupConfig(group);
+  (await import('./dead-letters.ts')).registerDeadLetters(group);
 }
 
 function registerList(group: Command): void {

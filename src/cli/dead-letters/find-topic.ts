@@ -1,7 +1,7 @@
 import type { BrokerApi } from '../../api/broker-api.ts';
 import type { DeadLetterSource } from '../../api/views/dead-letter-count.ts';
 import { shellOperand } from '../../base/shell-quoting.ts';
-import { groupConfigs } from '../../broker/admin-operations/group-configs.ts';
+import { groupConfigs } from '../../broker/admin-operations/describe-group-configs.ts';
 import { parkedTopicOf } from '../../client/consumer/retries/retry-headers.ts';
 import { findDeadLetterTopic } from '../../client/dead-letters/find-topic.ts';
 import type { DeadLetterQueue } from '../../client/dead-letters/list-dead-letters.ts';

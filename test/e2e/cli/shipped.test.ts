@@ -1,7 +1,15 @@
 // Goal: the CLI ships as a few bundled files, which load their libraries from node_modules. Method:
 // inspects the build that all tests use.
 import { spawnSync } from 'node:child_process';
-import { mkdtempDisposableSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempDisposableSync,
+  readdirSync,
+  readFileSync,
+  statSync,
+  utimesSync,
+} from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -22,20 +30,29 @@ it('the bundled CLI is executable, and has its helper scripts next to it', () =>
   );
 });
 
+it('no chunk imports from one that awaits the command, which would never finish loading', () => {
+  const cycle = /(?:from|import) "\.\/(?:main|run-command-[^"]*)\.js"/;
+  expect(sources.flatMap((text) => cycle.exec(text) ?? [])).toEqual([]);
+});
+
 const PRINT_IMPORTS = `data:text/javascript,
   process.getBuiltinModule('node:module').registerHooks({
     resolve: (name, context, next) => (console.error(name), next(name, context)),
   })`;
 
-it.each(['--version', 'topic list --help', 'produce --help', 'consume --help', 'leaders --help'])(
-  'flotilla %s loads none of the libraries that only brokers need',
-  (words) => {
-    const args = ['--import', PRINT_IMPORTS, command, ...words.split(' ')];
-    const imported = spawnSync(process.execPath, args, { encoding: 'utf8' }).stderr.split('\n');
-    expect(imported).toContain('commander');
-    expect(imported.filter((name) => /^(zod|yaml|fs-extra|pino)\b/.test(name))).toEqual([]);
-  },
-);
+it.each([
+  '--version',
+  'topic list --help',
+  'group list --help',
+  'produce --help',
+  'consume --help',
+  'leaders --help',
+])('flotilla %s loads none of the libraries that only brokers need', (words) => {
+  const args = ['--import', PRINT_IMPORTS, command, ...words.split(' ')];
+  const imported = spawnSync(process.execPath, args, { encoding: 'utf8' }).stderr.split('\n');
+  expect(imported).toContain('commander');
+  expect(imported.filter((name) => /^(zod|yaml|fs-extra|pino)\b/.test(name))).toEqual([]);
+});
 
 it('commands keep compiled code in the home directory, and work if they cannot', () => {
   using home = mkdtempDisposableSync(join(tmpdir(), 'flotilla-home-'));
@@ -46,6 +63,22 @@ it('commands keep compiled code in the home directory, and work if they cannot',
     });
   }
   expect(readdirSync(join(home.path, '.cache/flotilla'))).toHaveLength(1);
+});
+
+it('commands drop their compiled code after 30 days, but not from a cache that the user names', () => {
+  using home = mkdtempDisposableSync(join(tmpdir(), 'flotilla-home-'));
+  const cache = join(home.path, '.cache/flotilla');
+  const earlier = join(cache, 'earlier');
+  mkdirSync(earlier, { recursive: true });
+  const isKept = (days: number, env = {}): boolean => {
+    const time = new Date(Date.now() - days * 86_400_000);
+    utimesSync(cache, time, time);
+    spawnSync(process.execPath, [command, '-V'], { env: { HOME: home.path, ...env } });
+    return existsSync(earlier);
+  };
+  expect(isKept(29)).toBe(true);
+  expect(isKept(31, { NODE_COMPILE_CACHE: cache })).toBe(true);
+  expect(isKept(31)).toBe(false);
 });
 
 it('the bundled CLI contains no other package than fzstd', () => {

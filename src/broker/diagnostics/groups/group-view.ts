@@ -25,7 +25,7 @@ import {
   type TopicPartition,
 } from '../../../model/topic-partition.ts';
 import type { BrokerApi, ListOffsetsRequest, ShareApi } from '../../../api/broker-api.ts';
-import { groupConfigs } from '../../admin-operations/group-configs.ts';
+import { groupConfigs } from '../../admin-operations/describe-group-configs.ts';
 import {
   deliveryIn,
   firstDueOffset,
