@@ -6,11 +6,12 @@ const R = 24;
 /** Returns a signed 32-bit integer. */
 export function murmur2(bytes: Uint8Array): number {
   const length = bytes.length;
-  const view = new DataView(bytes.buffer, bytes.byteOffset, length);
   const wordsEnd = length - (length % 4);
   let h = SEED ^ length;
   for (let at = 0; at < wordsEnd; at += 4) {
-    let k = Math.imul(view.getInt32(at, true), M);
+    // A DataView for each key would cost more than the hash.
+    let k = bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24);
+    k = Math.imul(k, M);
     k ^= k >>> R;
     h = Math.imul(h, M) ^ Math.imul(k, M);
   }

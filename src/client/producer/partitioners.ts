@@ -15,10 +15,11 @@ import { encodeKey } from './encode-message.ts';
 
 /**
  * A function that chooses the partition for a message. It receives the message exactly as the
- * application passed it.
+ * application passed it, and its key as bytes if the caller has already encoded that.
  */
 export type Partitioner = (
   args: Omit<PartitionerArgs, 'message'> & { readonly message: Message },
+  encodedKey?: Uint8Array | null,
 ) => number;
 
 const POSITIVE_MASK = 0x7fff_ffff;
@@ -66,12 +67,12 @@ function partitionerOf(hash: (key: Uint8Array) => number, random: Random): Parti
     return turn & POSITIVE_MASK;
   };
 
-  return ({ topic, partitionMetadata, message }) => {
+  return ({ topic, partitionMetadata, message }, encodedKey) => {
     const named = namedPartition(message);
     if (named !== undefined) return named;
     const { key } = message;
     if (key !== null && key !== undefined) {
-      return (hash(encodeKey(key)) & POSITIVE_MASK) % partitionMetadata.length;
+      return (hash(encodedKey ?? encodeKey(key)) & POSITIVE_MASK) % partitionMetadata.length;
     }
     const turn = nextTurn(topic);
     const choice = partitionMetadata.every(hasLeader) ? partitionMetadata : led(partitionMetadata);

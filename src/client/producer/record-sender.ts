@@ -379,12 +379,13 @@ export class RecordSender implements DeliveryOwner {
 
   /** Returns the partition of each message. */
   private assign(
-    { topic, messages }: SendRequest,
+    { topic, messages, records }: SendRequest,
     partitionMetadata: PartitionMetadata[],
   ): number[] {
-    return messages.map((message) =>
-      wholeNumber('partition', this.partitioner({ topic, partitionMetadata, message }), 0),
-    );
+    return messages.map((message, at) => {
+      const chosen = this.partitioner({ topic, partitionMetadata, message }, records?.[at]?.key);
+      return wholeNumber('partition', chosen, 0);
+    });
   }
 
   /** The delivery takes over the buffer space that was reserved for the send. */
