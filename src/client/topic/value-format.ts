@@ -20,23 +20,27 @@ import {
   parseJson,
 } from './json-codec.ts';
 import { contentsOf, isReadAsBigInt, LargeIntegers } from './large-integers.ts';
-import { andThen, isPromise, type MaybePromise, orElse } from './maybe-promise.ts';
+import { all, andThen, isPromise, type MaybePromise, orElse } from './maybe-promise.ts';
 import { addedFields, SchemaDefaults } from './schema-defaults.ts';
 import type {
   ConsumedRecord,
   SchemaResult,
+  StandardSchema,
   TopicCodec,
   TopicOptions,
   TopicRecord,
 } from './types.ts';
 import { type Validator, validatorOf } from './validator.ts';
+import { independentField, type ZodNode } from './zod-internals.ts';
 
 export type DecodedRecord<Value> = Omit<ConsumedRecord<Value>, 'signal'>;
 
 export class ValueFormat<Value> {
   readonly topic: string;
   private readonly context: ClientContext;
+  private readonly schema: unknown;
   private readonly validator: Validator | undefined;
+  private readonly fieldValidators = new Map<unknown, Validator>();
   /** Undefined for JSON. */
   private readonly codec: TopicCodec | undefined;
   private readonly defaults: SchemaDefaults;
@@ -48,6 +52,7 @@ export class ValueFormat<Value> {
     const codec = options.codec ?? undefined;
     this.topic = topic;
     this.context = context;
+    this.schema = options.schema;
     this.validator = options.schema == null ? undefined : validatorOf(options.schema);
     this.codec = codec;
     this.hasTombstones = checkBoolean('tombstones', options.tombstones) ?? false;
@@ -124,15 +129,42 @@ export class ValueFormat<Value> {
     const { defaults, filler } = this;
     const added = addedFields(plain.input, plain.output);
     if (added.length === 0) return plain.bytes;
-    const filled = andThen(defaults.find(plain.input, added), (found) =>
-      filler.fill(value, plain, found),
-    );
-    return andThen(filled, ({ bytes, input, output }) => {
-      const unstored = bytes === plain.bytes ? added : addedFields(input, output);
-      const read = () => afterCall(this.decodeOwn(bytes), this.validateDecoded);
-      return andThen(defaults.requireStable(unstored, read), () => bytes);
+    const fill = (found: Field[]): MaybePromise<BytesLike> =>
+      andThen(filler.fill(value, plain, found), ({ bytes, input, output }) => {
+        const unstored = bytes === plain.bytes ? added : addedFields(input, output);
+        const read = () => afterCall(this.decodeOwn(bytes), this.validateDecoded);
+        return andThen(defaults.requireStable(unstored, read), () => bytes);
+      });
+    return andThen(defaults.find(plain.input, added), (found) => {
+      if (this.codec || found.length < added.length) return fill(found);
+      // Appending to the text saves a second encoding and validation of the whole value.
+      return andThen(all(found.map(this.memberOf)), (members) => {
+        if (members.includes(undefined)) return fill(found);
+        const start = (plain.bytes as string).slice(0, -1);
+        return `${start}${start === '{' ? '' : ','}${members.join()}}`;
+      });
     });
   }
+
+  /**
+   * Returns a default as `"name":value`, if it cannot affect another field and readers get it back
+   * unchanged. zod does not validate defaults, so the schema of the field may well reject it.
+   */
+  private readonly memberOf = ({ path, value }: Field): MaybePromise<string | undefined> => {
+    const schema = path.length === 1 && independentField(this.schema as ZodNode, path[0]!);
+    if (!schema || !/string|number|boolean/.test(typeof value)) return undefined;
+    let validator = this.fieldValidators.get(schema);
+    if (!validator)
+      this.fieldValidators.set(schema, (validator = validatorOf(schema as StandardSchema)));
+    const text = JSON.stringify(value);
+    const input = parseJson(text);
+    if (!Object.is(input, value)) return undefined;
+    return afterCall(validator(input), (result) =>
+      !result.issues && Object.is(result.value, value)
+        ? `${JSON.stringify(path[0])}:${text}`
+        : undefined,
+    );
+  };
 
   private bytesOf(value: unknown, bigInts?: BigInts): MaybePromise<BytesLike> {
     if (this.codec === undefined) return encodeJson(value, bigInts);

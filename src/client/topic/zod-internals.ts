@@ -42,3 +42,10 @@ export function isSynchronous(node: ZodNode, seen = new Set<ZodNode>()): boolean
     children.every((child) => isSynchronous(child as ZodNode, seen))
   );
 }
+
+/** The schema of a field, if `node` is an object with no check that could see several fields. */
+export function independentField(node: ZodNode, key: PropertyKey): unknown {
+  const { type, checks = [], shape } = node._zod?.def ?? {};
+  const isIndependent = type === 'object' && (checks as unknown[]).length === 0;
+  return isIndependent ? (shape as Record<PropertyKey, unknown>)[key] : undefined;
+}

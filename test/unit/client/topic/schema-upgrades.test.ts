@@ -431,3 +431,43 @@ it.runIf(rawJSON).each(['1.10', '0.12345678901234567890123', '123456789012345678
     expect(String(await send({ raw: [rawJSON!(text)] }))).toContain(`{"raw":[${text}],"id":"id-`);
   },
 );
+
+it('appends the defaults of a zod object without validating its other fields again', async () => {
+  let runs = 0;
+  const { send } = topicWith(
+    z.object({
+      a: z
+        .number()
+        .optional()
+        .refine(() => (runs += 1)),
+      b: z.string().default('"'),
+      c: z.boolean().default(false),
+    }),
+  );
+  expect(String(await send({}))).toBe('{"b":"\\"","c":false}');
+  runs = 0;
+  expect(String(await send({ a: 1 }))).toBe('{"a":1,"b":"\\"","c":false}');
+  expect(runs).toBe(1);
+});
+
+it('stores no default that its own field or a check of the object would treat differently', async () => {
+  const next = ['ok', 'too long', 'OK'];
+  const field = topicWith(
+    z.object({
+      a: z
+        .string()
+        .max(2)
+        .toLowerCase()
+        .default(() => next[0]!),
+    }),
+  );
+  expect(String(await field.send({}))).toBe('{"a":"ok"}');
+  while (next.shift() && next.length > 0) expect(String(await field.send({}))).toBe('{}');
+
+  let fallback = 1;
+  const whole = z.object({ a: z.number().default(() => fallback) });
+  const { send, read } = topicWith(whole.overwrite(({ a }) => ({ a: a * a })));
+  expect(await read(await send({}))).toEqual({ a: 1 });
+  fallback = 2;
+  expect(await read(await send({}))).toEqual({ a: 4 });
+});
