@@ -211,8 +211,9 @@ async function finishIntents(options: RecoveryOptions): Promise<string[]> {
     );
     logger.warn('log-rewrite-finished', { directory, bytes: rewrite.bytes.length });
     await finishRewrite(disk, directory, rewrite);
+    return listOrMakeDirectory(disk, directory);
   }
-  return names.filter((name) => name !== REWRITE && !name.endsWith(TEMPORARY_SUFFIX));
+  return names.filter((name) => !name.endsWith(TEMPORARY_SUFFIX));
 }
 
 /**
