@@ -28,6 +28,8 @@ interface Unacknowledged {
 const LEAVE_MS_MAX = 5000;
 const READ_AHEAD_BYTES_MIN = 32 * 1024;
 const READ_AHEAD_BYTES_PER_RECORD = 512;
+/** Frames of this length are sent at once, so that `hasRoom` overlooks little. */
+const UNSENT_LENGTH_MAX = 16 * 1024;
 const TOPIC_CHECK_MS = 5000;
 const ISOLATED_MS = 30_000;
 const ISOLATED = new BrokerError(
@@ -50,6 +52,9 @@ export class Member implements Role {
   private readonly unacknowledged = new Map<string, Unacknowledged>();
   /** When the oldest unacknowledged record became the oldest. */
   private oldestSinceMs = 0;
+  /** The frames of records that start together, which are sent together. */
+  private readonly unsent: string[] = [];
+  private unsentLength = 0;
   private timer: Timer | undefined;
   private leaseTimer: Timer | undefined;
   private isFinishing = false;
@@ -201,9 +206,20 @@ export class Member implements Role {
       if (unacknowledged.size === 0) this.oldestSinceMs = host.call.clock.monotonic();
       unacknowledged.set(ack, { resolve, reject });
       if (this.timer === undefined) this.checkOldestIn(this.options.ackMsMax);
-      host.send([frameOf(payload, ack)]);
+      this.send(frameOf(payload, ack));
     });
   }
+
+  private send(frame: string): void {
+    this.unsentLength += frame.length;
+    if (this.unsent.push(frame) === 1) Promise.resolve().then(this.flush).catch(this.host.guard.fail);
+    if (this.unsentLength >= UNSENT_LENGTH_MAX) this.flush();
+  }
+
+  private readonly flush = (): void => {
+    this.unsentLength = 0;
+    if (this.unsent.length > 0) this.host.send(this.unsent.splice(0));
+  };
 
   /** A callback that `deliver` created would keep its record in memory until the timer fires. */
   private checkOldestIn(delayMs: number): void {

@@ -25,18 +25,23 @@ export function jsonLineOf(
   from: TopicPartition,
   record: RecordView & { readonly decoded?: Decoded },
 ): string {
-  const line = JSON.stringify({
-    topic: from.topic,
-    partition: from.partition,
-    offset: record.offset,
-    timestampMs: record.timestampMs,
-    ...bytesField('key', record.key),
-    ...bytesField('value', record.value),
-    headers: record.headers.map(({ key, value }) => ({ key, ...bytesField('value', value) })),
-  });
-  if (record.decoded === undefined) return line;
-  const { key, value } = record.decoded;
-  return `${line.slice(0, -1)}${jsonField('keyDecoded', key)}${jsonField('valueDecoded', value)}}`;
+  const { offset, timestampMs, key, value, decoded } = record;
+  const headers = record.headers.map(
+    (one) => `{"key":${JSON.stringify(one.key)}${fieldText('value', one.value)}}`,
+  );
+  // Building the text is much faster than `JSON.stringify` of an object with computed names.
+  const place = `"topic":${JSON.stringify(from.topic)},"partition":${from.partition},"offset":${offset}`;
+  const data = `${fieldText('key', key)}${fieldText('value', value)},"headers":[${headers.join()}]`;
+  const added = jsonField('keyDecoded', decoded?.key) + jsonField('valueDecoded', decoded?.value);
+  return `{${place},"timestampMs":${timestampMs}${data}${added}}`;
+}
+
+/** `bytesField` as JSON text, after a comma. */
+function fieldText(name: string, bytes: Uint8Array | null): string {
+  const text = bytes && textOf(bytes);
+  return text === undefined
+    ? `,"${name}Base64":"${bytes!.toBase64()}"`
+    : `,"${name}":${JSON.stringify(text)}`;
 }
 
 /** Returns the field `name` with the bytes as text, or `nameBase64` if they are not UTF-8. */

@@ -55,19 +55,19 @@ export class TextConnection extends WsConnection {
 
   protected override write([chunk]: readonly Uint8Array[]): number {
     let text = this.start ? Buffer.concat([this.start, chunk!]) : chunk!;
-    let writes = 0;
-    for (
-      let end;
-      (end = Buffer.prototype.indexOf.call(text, NEWLINE) as number) >= 0;
-      writes += 1
-    ) {
-      this.socket.send(text.subarray(0, end), { binary: false }, this.written);
+    const messages: Uint8Array[] = [];
+    for (let end; (end = Buffer.prototype.indexOf.call(text, NEWLINE) as number) >= 0;) {
+      messages.push(text.subarray(0, end));
       text = text.subarray(end + 1);
     }
     const isLong = text.length >= Math.min(chunk!.length, START_BYTES_MAX);
-    if (isLong) this.socket.send(text, { binary: false, fin: false }, this.written);
+    if (isLong) messages.push(text);
+    const last = messages.pop();
+    // The socket is corked, so the messages are written together and count as one write.
+    for (const message of messages) this.socket.send(message, { binary: false });
+    if (last) this.socket.send(last, { binary: false, fin: !isLong }, this.written);
     // A view would keep the whole part in memory.
     this.start = isLong || text.length === 0 ? undefined : joinChunks([text]);
-    return isLong ? writes + 1 : writes;
+    return last ? 1 : 0;
   }
 }
