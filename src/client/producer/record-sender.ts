@@ -458,7 +458,8 @@ function detach(sending: SendRequest): void {
     const copy = Object.assign({ key, partition }, snapshotOf(message));
     copy.value = copyIfBytes(value);
     // The caller may change a Date.
-    if (timestamp) copy.timestamp = sending.records![at]!.timestampMs;
+    // A string, because the number 0 would mean the current time.
+    if (timestamp) copy.timestamp = String(sending.records![at]!.timestampMs);
     return copy as Message;
   });
   sending.records = undefined;
