@@ -212,7 +212,8 @@ export class Member implements Role {
 
   private send(frame: string): void {
     this.unsentLength += frame.length;
-    if (this.unsent.push(frame) === 1) Promise.resolve().then(this.flush).catch(this.host.guard.fail);
+    if (this.unsent.push(frame) === 1)
+      Promise.resolve().then(this.flush).catch(this.host.guard.fail);
     if (this.unsentLength >= UNSENT_LENGTH_MAX) this.flush();
   }
 

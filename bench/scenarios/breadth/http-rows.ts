@@ -20,7 +20,8 @@ import { newName, reading, type SendOptions, type Stage, type Work, writing } fr
 
 const IN_FLIGHT = 200;
 const STREAMS = 100;
-const agent = new Agent({ keepAlive: true });
+// Without a timeout, the agent ignores `Keep-Alive`, and may reuse a socket just as it is closed.
+const agent = new Agent({ keepAlive: true, timeout: 30_000 });
 
 export const BINARY: SendOptions = {
   shape: ({ key, value }) => ({ key, value: Buffer.from(value).fill(0x96, 3, 4) }),
