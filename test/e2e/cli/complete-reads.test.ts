@@ -17,7 +17,8 @@ beforeAll(async () => {
     value: age,
     timestamp: String(Date.now() - age * 3_600_000),
   }));
-  await cluster.kafka().topic('aged').send(records);
+  await using kafka = cluster.kafka();
+  await kafka.topic('aged').send(records);
   await nodeOf(cluster).broker.deleteRecords({ topic: 'aged', partition: 0, beforeOffset: 1 });
 });
 afterAll(() => cluster[Symbol.asyncDispose]());
@@ -55,7 +56,7 @@ it('consume refuses a start that is later than --until', async () => {
 });
 
 it('consume and group seek accept an offset at which only a marker was deleted', async () => {
-  const kafka = cluster.kafka();
+  await using kafka = cluster.kafka();
   const producer = kafka.producer({ transactionalId: 'marked' });
   await producer.connect();
   await producer.transaction((transaction) =>
@@ -69,7 +70,7 @@ it('consume and group seek accept an offset at which only a marker was deleted',
 });
 
 it('consume -e waits for an open transaction, and prints the records behind it', async () => {
-  const kafka = cluster.kafka();
+  await using kafka = cluster.kafka();
   const producer = kafka.producer({ transactionalId: 'pay' });
   await producer.connect();
   const transaction = await producer.transaction();

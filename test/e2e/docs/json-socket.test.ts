@@ -102,7 +102,7 @@ it.runIf(chromiumPath).each(['json-socket', 'http'])(
       .code.replace('127.0.0.1:8081', new URL(origin).host)
       .replace('snacks', 'drinks')
       .replace("'now'", "'0:0'");
-    const kafka = cluster.kafka();
+    await using kafka = cluster.kafka();
     const [producer, admin] = [kafka.producer({ transactionalId: 'other' }), kafka.admin()];
     await Promise.all([producer.connect(), admin.connect()]);
     await kafka.topic('drinks').send({ value: 0 });
