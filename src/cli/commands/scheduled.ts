@@ -106,38 +106,38 @@ async function cancel(
   );
 }
 
+/**
+ * A list has only the earliest records, so the next page can be read only after they are cancelled.
+ * If more are pending by then than the answer covered, that page may have new ones, so this asks again.
+ */
 async function cancelAll(topic: string, options: ReadingOptions & ConfirmOptions): Promise<number> {
-  let counted: readonly string[] | undefined;
-  const question = async (): Promise<string | undefined> => {
-    const { total, records } = await readFromCluster(options, (broker) =>
-      broker.ask(listScheduled, { topic, limit: COUNT_MAX }),
-    );
-    // A longer list cannot be read without cancelling its first records.
-    if (records.length === COUNT_MAX) {
-      const what =
-        total === undefined ? 'all scheduled records' : countOf(total, 'scheduled record');
-      return `Cancel ${what} of topic ${topic}, and those that are scheduled until this command ends?`;
-    }
-    counted = records.map(({ id }) => id);
-    if (counted.length === 0) return undefined;
-    return `Cancel ${countOf(counted.length, 'scheduled record')} of topic ${topic}?`;
-  };
-  await confirm(question, { ...options, refused: 'Nothing was cancelled.' });
-  if (counted !== undefined) {
-    const request = { topic, requestId: newId(), ids: counted };
-    return (await changeCluster(options, (broker) => broker.ask(cancelScheduled, request))).length;
-  }
+  const listing = { topic, limit: COUNT_MAX };
+  let page = await readFromCluster(options, (broker) => broker.ask(listScheduled, listing));
+  // A token that may read only some keys gets no total, and is asked for each page.
+  const pending = (): number => page.total ?? page.records.length;
   let count = 0;
-  await changeCluster(options, async (broker) => {
-    for (;;) {
-      const { records } = await broker.ask(listScheduled, { topic, limit: COUNT_MAX });
-      const request = { topic, requestId: newId(), ids: records.map(({ id }) => id) };
-      const { length } = await broker.ask(cancelScheduled, request);
-      count += length;
-      // A token may be allowed to list records that it cannot cancel.
-      if (records.length < COUNT_MAX || length === 0) return;
-    }
-  });
+  let isDone = page.records.length === 0;
+  while (!isDone) {
+    const soFar = count === 0 ? '' : `Cancelled ${countOf(count, 'scheduled record')}. `;
+    await confirm(`${soFar}Cancel ${countOf(pending(), 'scheduled record')} of topic ${topic}?`, {
+      ...options,
+      refused: `${soFar}Nothing ${count === 0 ? '' : 'else '}was cancelled.`,
+    });
+    isDone = await changeCluster(options, async (broker) => {
+      for (;;) {
+        const ids = page.records.map(({ id }) => id);
+        const { length } = await broker.ask(cancelScheduled, { topic, requestId: newId(), ids });
+        count += length;
+        if (ids.length < COUNT_MAX || ids.length === page.total) return true;
+        const covered = pending() - ids.length;
+        page = await broker.ask(listScheduled, listing);
+        // A token may be allowed to list records that it cannot cancel.
+        const isStuck = length === 0 && page.records[0]?.id === ids[0];
+        if (isStuck || page.records.length === 0) return true;
+        if (pending() > covered) return false;
+      }
+    });
+  }
   return count;
 }
 

@@ -22,18 +22,23 @@ describe.runIf(spawnSync('script', ['-qec', 'true', '/dev/null']).status === 0)(
       return stdout.toString();
     }
 
+    /** Each letter of `answers` answers one question. `meanwhile` runs before the first. */
     async function type(
       line: string,
-      answer: string,
+      answers: string,
       meanwhile?: () => Promise<unknown>,
     ): Promise<{ code: number; screen: string }> {
       const command = `'${process.execPath}' '${await builtCommand()}' ${line} --broker ${cluster.urls[0]} > /dev/null 2>&1`;
       const child = spawn('script', ['-qec', command, '/dev/null']);
       let screen = '';
+      let asked = 0;
       child.stdout.on('data', (chunk: Buffer) => {
         screen += chunk.toString();
         if (!screen.endsWith('[y/N] ')) return;
-        void Promise.resolve(meanwhile?.()).finally(() => child.stdin.write(`${answer}\n`));
+        const answer = answers[asked] ?? 'n';
+        const waiting = asked === 0 ? meanwhile?.() : undefined;
+        asked += 1;
+        void Promise.resolve(waiting).finally(() => child.stdin.write(`${answer}\n`));
       });
       const [code] = (await once(child, 'close')) as [number];
       return { code, screen };
@@ -155,6 +160,31 @@ describe.runIf(spawnSync('script', ['-qec', 'true', '/dev/null']).status === 0)(
       await schedule();
       await type('scheduled cancel empty --all', 'y', schedule);
       expect(JSON.parse(await run('scheduled list empty --json'))).toHaveLength(1);
+    });
+
+    it('a yes for more scheduled records than one list holds covers no later ones', async () => {
+      await run('topic create mails');
+      await using kafka = new Kafka({ brokers: cluster.urls });
+      const producer = kafka.producer();
+      await producer.connect();
+      const schedule = (length: number, delay: '1h' | '2h') =>
+        producer.schedule({
+          topic: 'mails',
+          delay,
+          messages: Array.from({ length }, () => ({ value: delay })),
+        });
+      const pending = async () => JSON.parse(await run('scheduled list mails --limit 1000 --json'));
+      const line = 'scheduled cancel mails --all';
+
+      await schedule(1100, '2h');
+      const { code, screen } = await type(line, 'yn', () => schedule(5, '1h'));
+      expect(await pending()).toHaveLength(105);
+      expect(screen).toMatch(/Cancel 1,100 scheduled records [^]* Cancel 105 scheduled records /);
+      expect(code).toBe(1);
+
+      await schedule(1000, '2h');
+      expect(await type(line, 'y')).toMatchObject({ code: 0 });
+      expect(await pending()).toEqual([]);
     });
 
     it('the topic stays as it was until the answer is yes', async () => {
