@@ -10,3 +10,10 @@ export function textOf(bytes: Uint8Array, source: string): string {
     throw new NotText(`${source} is not UTF-8 text; save it as UTF-8.`);
   }
 }
+
+const DER_SEQUENCE = 0x30;
+
+/** Lets a DER file pass, so that the caller asks for PEM and not for another encoding. */
+export function pemTextOf(bytes: Uint8Array, source: string): string {
+  return bytes[0] === DER_SEQUENCE ? new TextDecoder().decode(bytes) : textOf(bytes, source);
+}

@@ -6,7 +6,7 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { createSecureContext } from 'node:tls';
-import { NotText, textOf } from '../base/decode-text.ts';
+import { NotText, pemTextOf } from '../base/decode-text.ts';
 import type { Logger } from '../platform/logger.ts';
 import { comesFrom, firstToExpire, renewalOf, type ChainLink } from './certificate-chain.ts';
 import { ProblemError, withNext } from '../model/problem.ts';
@@ -218,7 +218,7 @@ async function read({ certificate, key, ca }: TlsPaths): Promise<TlsMaterial> {
 
 async function readText(setting: string, path: string): Promise<string> {
   try {
-    return textOf(await readFile(path), path);
+    return pemTextOf(await readFile(path), path);
   } catch (error) {
     if (error instanceof NotText) throw new TlsFilesFault(`${setting}: ${error.message}`);
     const { code, message } = error as NodeJS.ErrnoException;

@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { createSecureContext } from 'node:tls';
 import type { TLSOptions } from '../../client/types/tls.ts';
-import { NotText, textOf } from '../../base/decode-text.ts';
+import { NotText, pemTextOf } from '../../base/decode-text.ts';
 import { CliError } from '../cli-error.ts';
 
 /**
@@ -66,7 +66,7 @@ function read(variable: string): string | undefined {
   const path = process.env[variable] || undefined;
   if (path === undefined) return undefined;
   try {
-    return textOf(readFileSync(path), path);
+    return pemTextOf(readFileSync(path), path);
   } catch (error) {
     if (error instanceof NotText) throw error;
     const { code } = error as NodeJS.ErrnoException;

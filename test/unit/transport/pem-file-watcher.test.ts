@@ -1,6 +1,7 @@
 // Goal: a broker starts only if its certificate and key match, and otherwise reports what is wrong.
 // It loads renewed TLS files once they are completely written, and never loads invalid ones.
 // Method: the tests write real files, which the watcher polls every few milliseconds.
+import { X509Certificate } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it, vi } from 'vitest';
@@ -24,7 +25,7 @@ function pathsOf(name: string, request = {}): TlsPaths & { readonly pem: string 
 
 describe('startup fails with a message that names the file', () => {
   const good = pathsOf('good');
-  const file = (name: string, text: string): string => {
+  const file = (name: string, text: string | Buffer): string => {
     const path = join(authority.directory, name);
     writeFileSync(path, text);
     return path;
@@ -44,6 +45,11 @@ describe('startup fails with a message that names the file', () => {
       'a file that is not in PEM format',
       { certificate: file('text.pem', 'hello') },
       /text.pem does not contain complete certificates/,
+    ],
+    [
+      'a DER file',
+      { certificate: file('cert.der', new X509Certificate(good.pem).raw) },
+      /cert.der does not contain complete certificates in PEM format/,
     ],
     [
       'a truncated file',
