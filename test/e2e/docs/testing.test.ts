@@ -46,8 +46,7 @@ it(
     const where = ['--root', directory, '--dir', directory];
     // Vitest's default timeout of 5 s is too short on a slow or busy machine.
     const timeoutArgs = ['--testTimeout', String(RUN_MS_MAX), '--no-file-parallelism'];
-    const output = await run(vitest, 'run', ...where, ...timeoutArgs, '--reporter', 'json');
-    expect(JSON.parse(output)).toMatchObject({ numPassedTests: 3, success: true });
+    expect(await run(vitest, 'run', ...where, ...timeoutArgs)).toMatch(/Tests +3 passed \(3\)/);
   },
 );
 

@@ -3,6 +3,7 @@
  * or exhausts its budget.
  */
 import { spawn } from 'node:child_process';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { PROJECT } from './planted-tree.ts';
 import type { Finder } from './mutant.ts';
@@ -157,19 +158,21 @@ async function findByTests(
   { file, title }: Extract<Finder, { kind: 'tests' }>,
   tree: string,
 ): Promise<Finding> {
-  const { lines, seconds } = await run(
+  const reportPath = join(tree, 'vitest-report.json');
+  rmSync(reportPath, { force: true });
+  const { seconds } = await run(
     tree,
     [
       join(PROJECT, 'node_modules/vitest/vitest.mjs'),
       ...['run', '--config', 'config/tooling/vitest.config.ts', '--bail', '1'],
       // Some mutants are found because a test hangs, so do not wait for the usual five minutes.
       ...['--testTimeout', '60000'],
-      ...['--reporter', 'json', `test/${file}`],
+      ...['--reporter', 'json', '--outputFile', reportPath, `test/${file}`],
       ...(title === undefined ? [] : ['--testNamePattern', title]),
     ],
     { line: () => false },
   );
-  const text = lines.find((line) => line.startsWith('{"numTotalTestSuites"'));
+  const text = existsSync(reportPath) ? readFileSync(reportPath, 'utf8') : undefined;
   const report = text === undefined ? undefined : (JSON.parse(text) as TestReport);
   const results = report?.testResults.flatMap(({ assertionResults }) => assertionResults) ?? [];
   const failed = results.find(({ status }) => status === 'failed');

@@ -19,6 +19,7 @@ describe('mutation testing', () => {
     ['damage-taken-for-torn', 'storage-crashes'],
     ['votes-not-synced', 'storage-crashes'],
     ['vote-without-markers', 'model-check'],
+    ['beats-per-partition', 'tests'],
   ] as const)(
     'a deliberately planted bug (%s) is detected by the test that is listed for it (%s)',
     async (name, kind) => {
