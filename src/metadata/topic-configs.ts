@@ -258,12 +258,21 @@ export function effectiveTopicConfig(
   return topicConfigOf(topicOf(image, topicName).configs, brokerConfig);
 }
 
+const defaultsOfBrokers = new WeakMap<BrokerConfig, object>();
+
 export function topicConfigOf(
   configs: ReadonlyMap<string, string>,
   brokerConfig: BrokerConfig,
 ): TopicConfig {
-  const fields = FIELDS.map(([field, name]) => [field, valueOf(name, configs, brokerConfig).value]);
-  return Object.fromEntries(fields) as TopicConfig;
+  const fieldsOf = (own: typeof configs, fields: typeof FIELDS): object =>
+    Object.fromEntries(
+      fields.map(([field, name]) => [field, valueOf(name, own, brokerConfig).value]),
+    );
+  const defaults = defaultsOfBrokers.getOrInsertComputed(brokerConfig, () =>
+    fieldsOf(new Map(), FIELDS),
+  );
+  const overridden = FIELDS.filter(([, name]) => configs.has(name));
+  return { ...defaults, ...fieldsOf(configs, overridden) } as TopicConfig;
 }
 
 export function describeTopicConfig(

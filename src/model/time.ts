@@ -97,9 +97,11 @@ export type Instant = Date | { readonly epochMilliseconds: number };
 /** Converts an `Instant` to a number, also a date of another realm or of a library such as Luxon. */
 export function valueOf(value: unknown): unknown {
   try {
-    return (value as { epochMilliseconds?: number }).epochMilliseconds ?? value!.valueOf();
+    return (
+      value && ((value as { epochMilliseconds?: number }).epochMilliseconds ?? value.valueOf())
+    );
   } catch {
-    // Null, or a Temporal value that is no instant.
+    // A Temporal value that is no instant.
     return value;
   }
 }

@@ -75,12 +75,18 @@ export function pendingKey(topicId: string, id: string): Uint8Array {
 
 /** The keys by id. They share one buffer, because allocating one for each costs more than a lookup. */
 export function pendingKeys(topicId: string, ids: readonly string[]): Map<string, Uint8Array> {
-  const texts = ids.map((id) => `p:${topicId}:${id}`);
-  const all = encoder.encode(texts.join(''));
-  const isAscii = all.length === texts.reduce((sum, { length }) => sum + length, 0);
-  if (!isAscii) return new Map(ids.map((id) => [id, pendingKey(topicId, id)]));
+  const prefix = `p:${topicId}:`;
+  const text = prefix + ids.join(prefix);
+  const all = encoder.encode(text);
+  const isAscii = all.length === text.length;
+  const keys = new Map<string, Uint8Array>();
   let end = 0;
-  return new Map(ids.map((id, at) => [id, all.subarray(end, (end += texts[at]!.length))]));
+  for (const id of ids) {
+    const start = end;
+    end += prefix.length + id.length;
+    keys.set(id, isAscii ? all.subarray(start, end) : pendingKey(topicId, id));
+  }
+  return keys;
 }
 
 export function claimKey(topicId: string, partition: number): Uint8Array {

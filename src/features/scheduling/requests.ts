@@ -97,6 +97,8 @@ export type SchedulerCall = { readonly partition: number; readonly topicId: stri
       readonly request: CancelRequest;
       /** The ids that this partition will store. */
       readonly ownIds: readonly string[];
+      /** The other schedule requests whose ids are among these. They count for `isStoredById`. */
+      readonly otherRequestIds: readonly string[];
       readonly version: number;
     }
   /**

@@ -29,7 +29,12 @@ import {
   type SchedulerResponse,
   type Scheduling,
 } from './requests.ts';
-import { checkIds, checkListLimit, checkSchedule } from './validate-schedule-requests.ts';
+import {
+  checkIds,
+  checkListLimit,
+  checkSchedule,
+  COUNT_MAX,
+} from './validate-schedule-requests.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { looksGenerated, schedulerOf, schedulerOfId } from '../../record/schedule-placement.ts';
 import { RequestOrder, type Turn } from './request-order.ts';
@@ -56,6 +61,13 @@ interface Reservation {
   readonly isStoredById: boolean;
 }
 
+interface SharedReservation {
+  readonly topicId: string;
+  readonly requests: ScheduleRequest[];
+  ids: number;
+  readonly reservation: Promise<Reservation>;
+}
+
 /** How long a request with ids starts new attempts, which is enough for an election. */
 const ATTEMPTS_MS_MAX = 8000;
 const PAUSE_MS_MAX = 250;
@@ -65,6 +77,8 @@ export class ScheduleRouter implements Scheduling {
   private readonly order = new RequestOrder();
   /** By group of requests (request-order.ts). */
   private readonly reservations = new WeakMap<object, Promise<Reservation>>();
+  /** The reservation that requests can still join. */
+  private nextReservation: SharedReservation | undefined;
   /** The highest version that this broker has used or met. */
   private version = 0;
   /**
@@ -142,7 +156,10 @@ export class ScheduleRouter implements Scheduling {
     const deadlineMs = clock.monotonic() + ATTEMPTS_MS_MAX;
     for (let pauseMsMax = 1; ; pauseMsMax = Math.min(4 * pauseMsMax, PAUSE_MS_MAX)) {
       try {
-        const reservation = await this.reserve(store, topicId, request);
+        // A later attempt runs alone, so that one request's conflicts cannot fail another.
+        const reservation = await (pauseMsMax === 1
+          ? this.reserveTogether(store, topicId, request)
+          : this.reserve(store, topicId, [request]));
         return await this.replace(store, topicId, request, turn, reservation);
       } catch (error) {
         if (!isRetriable(error) || clock.monotonic() >= deadlineMs) throw error;
@@ -165,7 +182,7 @@ export class ScheduleRouter implements Scheduling {
   ): Promise<boolean> {
     const { topic, requestId, messages } = request;
     const shared = this.reservations.get(group);
-    const reserving = shared ?? this.reserve(store, topicId, request);
+    const reserving = shared ?? this.reserve(store, topicId, [request]);
     this.reservations.set(group, reserving);
     try {
       let reservation = await reserving;
@@ -176,6 +193,7 @@ export class ScheduleRouter implements Scheduling {
           topicId,
           version: reservation.version,
           ownIds: [],
+          otherRequestIds: [],
         } as const;
         const responses = await allSettled(
           divide(messages, ({ id }) => schedulerOfId(id)).map(([partition]) =>
@@ -196,24 +214,56 @@ export class ScheduleRouter implements Scheduling {
     }
   }
 
-  /** Reserves the ids in all partitions, with a new version. */
-  private async reserve(
+  /**
+   * A reservation takes a call to every partition, so requests that get here at the same moment
+   * share one. `order` ensures that their ids differ.
+   */
+  private async reserveTogether(
     store: Topic,
     topicId: string,
     request: ScheduleRequest,
   ): Promise<Reservation> {
-    const { topic, requestId, allowedKeys } = request;
+    const alone = (): Promise<Reservation> => this.reserve(store, topicId, [request]);
+    if (request.allowedKeys !== undefined) return alone();
+    let next = this.nextReservation;
+    if (next?.topicId !== topicId || next.ids + request.messages.length > COUNT_MAX) {
+      const requests: ScheduleRequest[] = [];
+      const reservation = Promise.resolve().then(() => {
+        this.nextReservation = undefined;
+        return this.reserve(store, topicId, requests);
+      });
+      next = this.nextReservation = { topicId, requests, ids: 0, reservation };
+    }
+    next.requests.push(request);
+    next.ids += request.messages.length;
+    const reservation = await next.reservation;
+    // The responses do not say which of the requests was stored by id.
+    return reservation.isStoredById && next.requests.length > 1 ? alone() : reservation;
+  }
+
+  /** Reserves the ids in all partitions, with a new version. */
+  private async reserve(
+    store: Topic,
+    topicId: string,
+    requests: readonly ScheduleRequest[],
+  ): Promise<Reservation> {
+    const { topic, requestId, allowedKeys } = requests[0]!;
+    const otherRequestIds = requests.slice(1).map((one) => one.requestId);
     const version = (this.version = versionAfter(this.version, this.modules.clock));
-    const parts = divide(request.messages, ({ id, key }) => schedulerOf(id, key));
-    const givenIds = (isWanted: (partition: number) => boolean): string[] =>
-      parts.flatMap(([partition, messages]) =>
-        isWanted(partition) ? messages.filter((one) => !one.hasNewId).map(({ id }) => id) : [],
-      );
+    const given = requests.flatMap(({ messages }) => messages.filter((one) => !one.hasNewId));
+    const places = given.map(({ id, key }) => schedulerOf(id, key));
     const reserved = await allSettled(
       store.partitions.map((_, partition) => {
-        const ids = givenIds((other) => other !== partition);
-        const ownIds = givenIds((other) => other === partition);
-        const call = { kind: 'reserve', partition, topicId, version, ownIds } as const;
+        const [ids, ownIds]: [string[], string[]] = [[], []];
+        given.forEach(({ id }, at) => (places[at] === partition ? ownIds : ids).push(id));
+        const call = {
+          kind: 'reserve',
+          partition,
+          topicId,
+          version,
+          ownIds,
+          otherRequestIds,
+        } as const;
         return this.sendVersioned(store, {
           ...call,
           request: { topic, requestId, allowedKeys, ids },

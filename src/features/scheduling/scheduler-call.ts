@@ -90,8 +90,13 @@ function fieldsOf(call: SchedulerCall): flotilla.cluster.v1.SchedulerCall.$Prope
       return { schedule: scheduleToWire(request), version, replaced };
     }
     case 'reserve': {
-      const { request, version, ownIds } = call;
-      return { reserve: cancelToWire(request), version, ownIds: [...ownIds] };
+      const [ownIds, otherRequestIds] = [[...call.ownIds], [...call.otherRequestIds]];
+      return {
+        reserve: cancelToWire(call.request),
+        version: call.version,
+        ownIds,
+        otherRequestIds,
+      };
     }
     case 'fence':
       return { fence: [...call.ids], version: call.version };
@@ -121,7 +126,8 @@ function decodeCall(bytes: Uint8Array): SchedulerCall | undefined {
   }
   if (reserve != null) {
     const request = { ...cancelFromWire(reserve), allowedKeys };
-    return { kind: 'reserve', ...place, request, version, ownIds: wire.ownIds };
+    const { ownIds, otherRequestIds } = wire;
+    return { kind: 'reserve', ...place, request, version, ownIds, otherRequestIds };
   }
   if (wire.fence.length > 0) return { kind: 'fence', ...place, ids: wire.fence, version };
   if (remove.length > 0) {

@@ -288,16 +288,16 @@ export class Scheduler {
   private async reserve(call: Call<'reserve'>): Promise<SchedulerResponse> {
     const { state, log } = this;
     const { index, reservations } = state;
-    const { topicId, ownIds, version } = call;
+    const { topicId, ownIds, otherRequestIds, version } = call;
     const { topic, requestId, ids, allowedKeys } = call.request;
     const keys = pendingKeys(topicId, ids);
     const reserved = [...keys.values(), ...pendingKeys(topicId, ownIds).values()];
     const conflict = reservations.reserve(reserved, version);
     if (conflict !== undefined) return { conflict };
     const isAllowed = filterOf(allowedKeys);
-    const hold = (stored: Stored, entry: Entry, id: string): void => {
+    const hold = (stored: Stored, entry: Entry, id: string): true => {
       if (!isAllowed(stored)) throw idTaken(id, topic);
-      if (stored.heldBy >= version || !index.isCurrent(entry)) return;
+      if (stored.heldBy >= version || !index.isCurrent(entry)) return true;
       this.requireOpen(topicId);
       // The id may soon be in another partition too. A version makes a cancellation look there.
       const fields = { ...stored, token: '', version: stored.version || 1, heldBy: version };
@@ -306,14 +306,14 @@ export class Scheduler {
       const key = keys.get(id)!;
       state.write([{ key, value: encodeStored(fields, messageOf(stored)), headers }]);
       reservations.hold(index.find(key)!);
+      return true;
     };
-    const found = await this.withStored(keys, hold, () => {
-      return [...keys].flatMap(([id, key]) => {
-        const entry = index.find(key);
-        return entry === undefined ? [] : { id, bytes: index.bytesOf(entry) };
-      });
-    });
-    const isStoredById = state.hasToken(batchToken(requestId, 0));
+    const found = await this.withStored(keys, hold, (pending) =>
+      [...pending].map((id) => ({ id, bytes: index.bytesOf(index.find(keys.get(id)!)!) })),
+    );
+    const isStoredById = [requestId, ...otherRequestIds].some((id) =>
+      state.hasToken(batchToken(id, 0)),
+    );
     // A deposed leader would miss the records that the new leader has accepted, and a record is
     // still pending if its tombstone is lost in a failover.
     await Promise.all([log.replica.confirmLeadership(), log.committed()]);
@@ -387,17 +387,18 @@ export class Scheduler {
    */
   private async withStored<Result>(
     keys: ReadonlyMap<string, Uint8Array>,
-    matches: (stored: Stored, entry: Entry, id: string) => boolean | void,
+    matches: (stored: Stored, entry: Entry, id: string) => boolean,
     change: (matching: ReadonlySet<string>) => Result,
   ): Promise<Result> {
     const matching = new Set<string>();
     const readOffsets = new Set<number>();
     for (let round = 0; round < READ_ROUNDS_MAX; round += 1) {
-      const unread = [...keys].flatMap(([id, key]) => {
+      const unread: (Entry & { id: string })[] = [];
+      for (const [id, key] of keys) {
         const entry = this.state.index.find(key);
         if (entry === undefined) matching.delete(id);
-        return entry === undefined || readOffsets.has(entry.offset) ? [] : [{ id, ...entry }];
-      });
+        else if (!readOffsets.has(entry.offset)) unread.push({ id, ...entry });
+      }
       if (unread.length === 0) return change(matching);
       for await (const [entry, record] of this.log.read(unread)) {
         const { id, offset } = entry;

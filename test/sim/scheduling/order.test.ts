@@ -9,7 +9,7 @@ import { Scheduler } from '../../../src/features/scheduling/scheduler.ts';
 import * as handshake from '../../../src/gateway/ws/handshake-response.ts';
 import { BrokerError } from '../../../src/model/errors.ts';
 import { SCHEDULE_TOPIC } from '../../../src/model/topic-partition.ts';
-import { schedulerOfId } from '../../../src/record/schedule-placement.ts';
+import { SCHEDULER_COUNT, schedulerOfId } from '../../../src/record/schedule-placement.ts';
 import { errorOf } from '../../support/group-member.ts';
 import {
   bytesOf,
@@ -30,6 +30,7 @@ await import('../../../src/client/producer/scheduled-records.ts');
 
 const idsOf = (count: number): string[] => Array.from({ length: count }, (_, at) => `id${at}`);
 const IDS = idsOf(12);
+const HOUR_MS = 3_600_000;
 const keyed = (id: string, key = 'k', value = id) =>
   message(id, { key: bytesOf(key), value: bytesOf(value) });
 const ofOneKey = (ids: readonly string[]) => ids.map((id) => keyed(id));
@@ -582,5 +583,41 @@ describe('after the upgrade is finalized', () => {
       await schedule(broker, 0, ofOneKey(IDS), { requestId: 'once' });
       await sleep(1000);
       expect((await valuesIn(broker)).map(String).toSorted()).toEqual(IDS.toSorted());
+    }));
+});
+
+describe('concurrent requests with different IDs', () => {
+  test('share a reservation, and each replaces only its own record', () =>
+    withMails({ brokers: 3 }, async ({ broker }) => {
+      await schedule(broker, HOUR_MS, [...ofOneKey(IDS), keyed('other')]);
+      let reserveCalls = 0;
+      beforeCalls(({ kind }) => kind === 'reserve' && (reserveCalls += 1));
+      await Promise.all(IDS.map((id) => schedule(broker, HOUR_MS, [keyed(id, `key of ${id}`)])));
+      expect(reserveCalls).toBeLessThanOrEqual(2 * SCHEDULER_COUNT);
+      expect((await pendingIds(broker)).toSorted()).toEqual([...IDS, 'other'].toSorted());
+    }));
+
+  test('do not fail because one of them keeps failing', () =>
+    withMails({ brokers: 3 }, async ({ broker }) => {
+      await schedule(broker, HOUR_MS, [keyed('first')]);
+      beforeCalls((call) => {
+        if (call.kind === 'reserve' && call.request.ids.includes('id5'))
+          throw new BrokerError('THROTTLING_QUOTA_EXCEEDED');
+      });
+      const results = await Promise.allSettled(
+        IDS.map((id) => schedule(broker, HOUR_MS, [keyed(id, `key of ${id}`)])),
+      );
+      expect(IDS.filter((_, at) => results[at]!.status === 'rejected')).toEqual(['id5']);
+    }));
+
+  test('recognize a retry from before the upgrade among them', () =>
+    withMails({ metadataLevel: 12 }, async ({ broker, sleep }) => {
+      const send = (id: string) => schedule(broker, 0, [keyed(id)], { requestId: id });
+      for (const id of IDS.slice(6)) await send(id);
+      await sleep(2000);
+      await broker.ask(finalizeUpgrade, { isAutomatic: false });
+      await Promise.all(IDS.map(send));
+      await sleep(2000);
+      expect(await valuesIn(broker)).toEqual([...IDS.slice(6), ...IDS.slice(0, 6)]);
     }));
 });
