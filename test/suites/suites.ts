@@ -56,6 +56,12 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     command: tests('scenarios'),
     ci: IN_FULL,
   },
+  changed: {
+    finds: 'faults that the slowest test files of the changed folders show (--list)',
+    takes: '3 min',
+    command: script('test/suites/changed/main.ts'),
+    ci: IN_FULL,
+  },
   // In CI, the randomized suites use fixed seeds. A CI failure is therefore caused by the code
   // change, and not by a new seed.
   sim: {

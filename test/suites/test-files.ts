@@ -30,6 +30,16 @@ const SLOW_TESTS: ReadonlyMap<string, boolean> = new Map(
   ]),
 );
 
+export interface SlowFile {
+  readonly path: string;
+  readonly seconds: number;
+}
+
+export const EXTENDED_FILES: readonly SlowFile[] = DURATIONS.map(([file, seconds]) => ({
+  path: `test/${file}.test.ts`,
+  seconds,
+})).filter(({ path }) => SLOW_TESTS.get(path));
+
 export const LISTED_FILES: readonly string[] = [...SMOKE_TESTS, ...SLOW_TESTS.keys()];
 
 /** `quick` is what `npm test` runs; the others are names of suites. */
