@@ -4,7 +4,6 @@
  * time, always based on the latest metadata.
  */
 import { messageOf } from '../../base/error-message.ts';
-import { mapConcurrently } from '../../base/map-concurrently.ts';
 import { partitionKey, type PartitionId, type PartitionKey } from '../../model/topic-partition.ts';
 import type { Uuid } from '../../model/ids.ts';
 import type { ReplicaId } from '../../model/log-entry.ts';
@@ -16,7 +15,8 @@ import { METADATA_PARTITION } from '../metadata/metadata-partition.ts';
 
 /**
  * How many replicas are opened or closed concurrently. Each replica opens files, and a broker with
- * thousands of partitions must not run out of file descriptors at startup.
+ * thousands of partitions must not run out of file descriptors at startup. Starting the next
+ * replica whenever one is open, instead of in groups, was measured to cost more CPU.
  */
 const AT_ONCE = 16;
 
@@ -120,7 +120,7 @@ export class ReplicaReconciler {
       if (this.isCurrent && !this.hasTakenLeftovers) await this.takeLeftovers();
       const wanted = this.wanted();
       const { conflicting, others } = this.unwanted(wanted);
-      await this.closeAll(conflicting);
+      for (const some of groupsOf(conflicting)) await this.closeAll(some);
       // Remove the state that deleted partitions left behind. Errors can be ignored, because at
       // worst the tombstone of a deleted partition stays on disk for longer. A failure of the store
       // for Raft terms and votes is reported by the store itself.
@@ -130,9 +130,9 @@ export class ReplicaReconciler {
       const specs = [...wanted]
         .filter(([key, spec]) => !this.configure(key, spec))
         .map(([, spec]) => spec);
-      await mapConcurrently(specs, AT_ONCE, (spec) => this.open(spec));
-      for (let at = 0; at < others.length; at += AT_ONCE) {
-        await this.closeAll(others.slice(at, at + AT_ONCE));
+      for (const some of groupsOf(specs)) await Promise.all(some.map((spec) => this.open(spec)));
+      for (const some of groupsOf(others)) {
+        await this.closeAll(some);
         // Stop removing replicas for now if the metadata has changed again. A deleted topic may
         // have had thousands of partitions, and a new topic should not have to wait until all of
         // them are removed.
@@ -186,7 +186,7 @@ export class ReplicaReconciler {
   }
 
   private async closeAll(some: readonly Opened[]): Promise<void> {
-    await mapConcurrently(some, AT_ONCE, (opened) => this.close(opened));
+    await Promise.all(some.map((opened) => this.close(opened)));
   }
 
   /**
@@ -253,4 +253,8 @@ export class ReplicaReconciler {
 /** Returns the default name of a partition's directory. See host/files/partition-directories.ts. */
 function directoryOf({ topic, id }: Pick<Opened, 'topic' | 'id'>): string {
   return `${topic}-${id.partition}`;
+}
+
+function* groupsOf<T>(all: readonly T[]): Generator<readonly T[], void, undefined> {
+  for (let at = 0; at < all.length; at += AT_ONCE) yield all.slice(at, at + AT_ONCE);
 }
