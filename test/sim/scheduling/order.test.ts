@@ -616,8 +616,14 @@ describe('concurrent requests with different IDs', () => {
       for (const id of IDS.slice(6)) await send(id);
       await sleep(2000);
       await broker.ask(finalizeUpgrade, { isAutomatic: false });
+      const storedByKey: string[] = [];
+      beforeCalls((call) => {
+        if (call.kind === 'schedule' && call.version > 0)
+          storedByKey.push(call.request.messages[0]!.id);
+      });
       await Promise.all(IDS.map(send));
       await sleep(2000);
+      expect(storedByKey).toEqual(IDS.slice(0, 6));
       expect(await valuesIn(broker)).toEqual([...IDS.slice(6), ...IDS.slice(0, 6)]);
     }));
 });
