@@ -56,8 +56,6 @@ const IN_FLIGHT_MAX = 3;
  * limit even if every failure reason has the maximum length.
  */
 const ENTRIES_MAX = 500;
-/** A request with this many acknowledgements gains little from more, so they do not linger. */
-const LINGERING_MAX = 50;
 /** One failover can reject hundreds of acknowledgements, so only one in this time is logged. */
 const LOG_EVERY_MS = 1000;
 /** A partition that has no leader for longer than this is not just electing one. */
@@ -72,7 +70,6 @@ export class AcknowledgementSender {
   private readonly leaderless = new Map<Entry, number>();
   private readonly timers = new Set<Timer>();
   private queue: Entry[] = [];
-  private linger: Timer | undefined;
   private inFlight = 0;
   private quietUntilMs = -Infinity;
   private isDue = false;
@@ -109,14 +106,10 @@ export class AcknowledgementSender {
     return [...this.leaderless.values()].some((sinceMs) => nowMs - sinceMs < FAILOVER_MS);
   }
 
-  /** With `lingerMs`, the entry may wait that long for others to share its request. */
-  add(entry: Entry, lingerMs = 0): void {
+  add(entry: Entry): void {
     if (this.isClosed) return entry.done(false);
     this.open.add(entry);
-    if (this.queue.push(entry) < LINGERING_MAX && lingerMs >= 1) {
-      this.linger ??= this.context.platform.clock.setTimer(lingerMs, () => this.flush());
-      return;
-    }
+    this.queue.push(entry);
     if (this.isDue) return;
     this.isDue = true;
     // Flush in a microtask, so that the acknowledgements of handlers that finish at the same time
@@ -133,7 +126,6 @@ export class AcknowledgementSender {
   close(): void {
     this.isClosed = true;
     this.queue = [];
-    this.linger?.cancel();
     for (const timer of this.timers) timer.cancel();
     this.finish([...this.open], false);
   }
@@ -144,13 +136,11 @@ export class AcknowledgementSender {
   }
 
   private flush(inFlightMax = IN_FLIGHT_MAX): void {
-    this.linger?.cancel();
-    this.linger = undefined;
     while (this.inFlight < inFlightMax && this.queue.length > 0) {
       this.inFlight += 1;
       void this.send(this.takeByPartition(), 0).then(() => {
         this.inFlight -= 1;
-        if (!this.linger) this.flush();
+        this.flush();
       });
     }
   }

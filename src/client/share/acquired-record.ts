@@ -16,9 +16,7 @@ import type { ShareContext } from './context.ts';
 import { jobOriginOf } from './job-id.ts';
 import { RETRY_RECORD } from '../options/queue.ts';
 
-const ACCEPT: Disposition = { type: 'accept' };
-/** Accepts the record of a handler that has returned, so nothing awaits the result. */
-export const HANDLED: Disposition = { type: 'accept' };
+export const ACCEPT: Disposition = { type: 'accept' };
 export const UNSTARTED: Disposition = { type: 'release', isUnstarted: true };
 const DEFAULT_BACKOFF = { initialMs: 1000, maxMs: 60_000 };
 const LOST = Promise.resolve(false);

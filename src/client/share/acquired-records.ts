@@ -16,13 +16,7 @@ import { KafkaJSError } from '../errors.ts';
 import { AcknowledgementSender, keyOf, type Disposition } from './acknowledgement-sender.ts';
 import { acquiredIn } from './extract-acquired-records.ts';
 import { LOCK_MARGIN_MS, lockMsOf, type MemberContext } from './context.ts';
-import {
-  AcquiredRecord,
-  HANDLED,
-  retryOf,
-  UNSTARTED,
-  type DeliveryHost,
-} from './acquired-record.ts';
+import { AcquiredRecord, retryOf, UNSTARTED, type DeliveryHost } from './acquired-record.ts';
 
 const GAP: Disposition = { type: 'gap' };
 const RENEW: Disposition = { type: 'renew' };
@@ -42,12 +36,6 @@ const UNRENEWED_MS_MAX = LOCK_GRACE_MS - 3 * RENEW_EVERY_MS;
  * restarted, to avoid aborting their jobs by mistake.
  */
 const BLOCKED_MS = 1000;
-
-/**
- * Each acknowledgement request costs a replicated write. While many other jobs are running, that of
- * a finished job waits for theirs, for a fraction of the time that the job took. Its slot is free.
- */
-const LINGER = { otherJobsMin: 10, ratio: 0.5, msMax: 50 };
 
 export interface Fetched {
   readonly deliveries: readonly AcquiredRecord[];
@@ -182,8 +170,6 @@ export class AcquiredRecords {
     const isSuspect = fetched.acquired.some((range) => range.isSuspect);
     const records = await acquiredIn(fetched, context.platform.toBytes);
     if (this.isClosed) return;
-    const { clock } = context.platform;
-    const arrivedMs = clock.monotonic();
     for (const { offset, attempt, message, error } of records) {
       const key = `${keyOf(place)}/${offset}`;
       const known = this.held.get(key);
@@ -202,10 +188,7 @@ export class AcquiredRecords {
         const upToFetch = isFailure ? (this.held.get(key)?.fetchNumber ?? fetchNumber) : undefined;
         this.held.delete(key);
         const queue = disposition.isUnstarted ? this.returns : this.acknowledgements;
-        const mayLinger = disposition === HANDLED && this.held.size >= LINGER.otherJobsMin;
-        const lingerMs = Math.min((clock.monotonic() - arrivedMs) * LINGER.ratio, LINGER.msMax);
-        const entry = { partition: place, offset, disposition, upToFetch };
-        return this.send(queue, entry, mayLinger ? lingerMs : 0);
+        return this.send(queue, { partition: place, offset, disposition, upToFetch });
       };
       if (message !== undefined) {
         const renew = (): Promise<boolean> => this.renew(held);
@@ -240,7 +223,6 @@ export class AcquiredRecords {
       upToFetch?: number | undefined;
       renewed?: AcquiredRecord;
     },
-    lingerMs?: number,
   ): Promise<boolean> {
     const { partition, offset, disposition, upToFetch, renewed } = entry;
     const untilMs = this.context.platform.clock.monotonic() + lockMsOf(this.context);
@@ -249,7 +231,7 @@ export class AcquiredRecords {
         resolve(isStored);
         this.changed();
       };
-      queue.add({ partition, offset, disposition, upToFetch, renewed, untilMs, done }, lingerMs);
+      queue.add({ partition, offset, disposition, upToFetch, renewed, untilMs, done });
     });
   }
 

@@ -1,7 +1,7 @@
 /** The two ways for an application to receive records: with a handler, or in a loop. */
 import { type Deferred, deferred } from '../deferred.ts';
 import type { SharedMessage } from '../types/share.ts';
-import { type AcquiredRecord, HANDLED } from './acquired-record.ts';
+import { ACCEPT, type AcquiredRecord } from './acquired-record.ts';
 
 export interface Receiver {
   /** How many records the receiver can accept now. */
@@ -22,7 +22,7 @@ export function handlerReceiver(handler: (message: SharedMessage) => unknown): R
   const handle = async (delivery: AcquiredRecord): Promise<void> => {
     try {
       await handler(delivery.message);
-      void delivery.decide(HANDLED);
+      void delivery.decide(ACCEPT);
     } catch (error) {
       delivery.fail(error);
     }
