@@ -111,8 +111,9 @@ function checkNames(fields: Fields, known: ReadonlySet<string>, owner: 'record' 
   for (const name in fields) {
     if (known.has(name)) continue;
     const nearest = nearestName(name, known);
-    const hint = nearest === undefined ? '' : `; the nearest name is "${nearest}"`;
-    throw new NoRecord(`"${name}" is not a field of a ${owner}${hint}`);
+    const hint =
+      nearest === undefined ? 'put your data into "value"' : `the nearest name is "${nearest}"`;
+    throw new NoRecord(`"${name}" is not a field of a ${owner}; ${hint}`);
   }
 }
 

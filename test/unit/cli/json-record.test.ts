@@ -95,7 +95,7 @@ describe('a handwritten JSON input line', () => {
   it.each([
     ['plain text', 'it is not JSON'],
     ['[]', 'not a JSON object'],
-    ['{"total": 12}', '"total" is not a field of a record'],
+    ['{"total": 12}', '"total" is not a field of a record; put your data into "value"'],
     ['{"key": "k"}', 'no "value" or "valueBase64" (without --json'],
     ['{"value": "v", "key": {"a": 1}}', 'its "key" must be a string'],
     ['{"value": {}, "valueBase64": "dg=="}', 'both "value" and "valueBase64"'],
