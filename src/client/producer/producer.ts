@@ -5,6 +5,7 @@ import { createParts } from '../client-context.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { KafkaJSError, KafkaJSNonRetriableError } from '../errors.ts';
 import { clientEvents } from '../instrumentation-events.ts';
+import { retry } from '../retry.ts';
 import type { Abortable } from '../types/config.ts';
 import type { Producer, ProducerConfig, ProducerEvents, Transaction } from '../types/producer.ts';
 import { ValidatingSender } from './validating-sender.ts';
@@ -209,6 +210,7 @@ class FlotillaProducer {
     const {
       parts: { cluster },
       sender,
+      settings,
     } = this;
     const bytes = contentBytes + SCHEDULE_CALL_BYTES;
     this.backlog.add(bytes);
@@ -216,6 +218,8 @@ class FlotillaProducer {
     const sending = {
       cluster,
       sender,
+      settings,
+      retry,
       signal: ended.signal,
       hasDefaultPartitioner: this.hasDefaultPartitioner,
       newId: () => this.newId(),

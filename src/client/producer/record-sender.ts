@@ -346,7 +346,7 @@ export class RecordSender implements DeliveryOwner {
   }
 
   /** Like `partitionsOf`, but a producer without a retry limit waits out an outage. */
-  private async awaitPartitions(topic: string): Promise<PartitionMetadata[]> {
+  async awaitPartitions(topic: string): Promise<PartitionMetadata[]> {
     const { platform } = this.cluster.options;
     const { retry: options, deliveryTimeoutMs } = this.settings;
     const { signal } = this.lifetime;
@@ -364,7 +364,7 @@ export class RecordSender implements DeliveryOwner {
     }
   }
 
-  partitionsOf(topic: string): Promise<PartitionMetadata[]> {
+  private partitionsOf(topic: string): Promise<PartitionMetadata[]> {
     const { allowAutoTopicCreation: create, retry: options } = this.settings;
     const retries = Math.min(options.retries, TOPIC_RETRIES_MAX);
     const { signal } = this.lifetime;

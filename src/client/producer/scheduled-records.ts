@@ -11,11 +11,17 @@ import type { Cluster } from '../cluster/cluster.ts';
 import type { FlotillaConnection } from '../connection/open-connection.ts';
 import { wholeNumber } from '../parse-numbers.ts';
 import { retryIfThrottled } from '../quota-retry.ts';
+import type { retry } from '../retry.ts';
 import type { PartitionMetadata } from '../types/producer.ts';
 import type { Partitioner } from './partitioners.ts';
+import type { ProducerSettings } from './producer-settings.ts';
 import type { CancelCall, ScheduleCall } from './schedule-arguments.ts';
 import { ScheduleOrder, type Request, type Turn } from './schedule-order.ts';
-import { KafkaJSNonRetriableError } from '../errors.ts';
+import {
+  KafkaJSNonRetriableError,
+  KafkaJSNumberOfRetriesExceeded,
+  type KafkaJSProtocolError,
+} from '../errors.ts';
 
 const { ClusterRequest, ClusterResponse } = flotilla.cluster.v1;
 
@@ -25,8 +31,11 @@ export interface Sending {
   readonly signal: AbortSignal;
   readonly sender: {
     readonly partitioner: Partitioner;
-    partitionsOf(topic: string): Promise<PartitionMetadata[]>;
+    awaitPartitions(topic: string): Promise<PartitionMetadata[]>;
   };
+  readonly settings: Pick<ProducerSettings, 'retry' | 'deadlineMs'>;
+  /** Importing it here would split the chunk that a browser loads first, and make that larger. */
+  readonly retry: typeof retry;
   readonly hasDefaultPartitioner: boolean;
   readonly newId: () => string;
 }
@@ -37,6 +46,7 @@ export interface Sending {
  */
 const REQUEST_RECORDS_MAX = 1000;
 const REQUEST_BYTES = 512 * 1024;
+const LIMITED_RETRIES = 5;
 
 /** By the producer's sender, and by topic while that has calls. */
 const orders = new WeakMap<object, Map<string, { readonly order: ScheduleOrder; calls: number }>>();
@@ -164,31 +174,45 @@ function inOrder<T>(
   });
 }
 
-/** Every attempt must carry the same request id, so that the brokers apply the request only once. */
+/**
+ * Retries as a send does: through an outage until the deadline, but not long for an unknown topic.
+ * Every attempt must carry the same request id, so that the brokers apply the request only once.
+ */
 async function send(
-  { cluster, signal }: Sending,
+  { cluster, signal, settings, retry }: Sending,
   turn: Turn,
   isLast: boolean,
   attempt: (broker: FlotillaConnection) => Promise<Uint8Array>,
 ) {
-  const response = await cluster.request('Produce', (broker) =>
+  const inTurn = (broker: FlotillaConnection): Promise<Uint8Array> =>
     retryIfThrottled(() =>
       turn(isLast, () => {
         if (signal.aborted) throw signal.reason as Error;
         return attempt(broker);
       }),
-    ),
-  );
+    );
+  const once = async (retryCount: number): Promise<Uint8Array> => {
+    // A connection that was chosen before this wait could be closed by its end.
+    await turn(false, async () => undefined);
+    const response = cluster.request('Produce', inTurn, { retry: false });
+    return response.catch((error: KafkaJSProtocolError) => {
+      const isLimited =
+        error.type === 'UNKNOWN_TOPIC_OR_PARTITION' || settings.deadlineMs === Infinity;
+      if (!error.retriable || !isLimited || retryCount < LIMITED_RETRIES) throw error;
+      throw new KafkaJSNumberOfRetriesExceeded(error, { retryCount, retryTime: 0 });
+    });
+  };
+  const response = await retry(cluster.options.platform, settings.retry, once, signal);
   return guarded('a response', () => ClusterResponse.decode(response));
 }
 
 async function partitionsOf({ cluster, sender }: Sending, { topic, messages }: ScheduleCall) {
-  const known = await sender.partitionsOf(topic);
+  const known = await sender.awaitPartitions(topic);
   if (messages.every(({ message }) => (message.partition ?? 0) < known.length)) return known;
   // A record names a partition that is not in the cached metadata. Refresh the metadata, because
   // the partition might have been added recently.
   cluster.topics.forget(topic);
-  return sender.partitionsOf(topic);
+  return sender.awaitPartitions(topic);
 }
 
 /**

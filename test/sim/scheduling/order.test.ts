@@ -9,6 +9,7 @@ import { Scheduler } from '../../../src/features/scheduling/scheduler.ts';
 import * as handshake from '../../../src/gateway/ws/handshake-response.ts';
 import { BrokerError } from '../../../src/model/errors.ts';
 import { SCHEDULE_TOPIC } from '../../../src/model/topic-partition.ts';
+import type { Connection } from '../../../src/platform/network.ts';
 import { SCHEDULER_COUNT, schedulerOfId } from '../../../src/record/schedule-placement.ts';
 import { errorOf } from '../../support/group-member.ts';
 import {
@@ -37,9 +38,9 @@ const ofOneKey = (ids: readonly string[]) => ids.map((id) => keyed(id));
 const cancel = (broker: BrokerApi, ids: readonly string[]) =>
   broker.ask(cancelScheduled, { topic: TOPIC, requestId: '', ids });
 
-async function producerIn(world: ScheduleWorld) {
+async function producerIn(world: ScheduleWorld, options?: Parameters<typeof clientIn>[1]) {
   for (const id of world.cluster.ids) await openGatewayOf(world, id);
-  const producer = clientIn(world).producer();
+  const producer = clientIn(world, options).producer();
   await producer.connect();
   return producer;
 }
@@ -156,6 +157,34 @@ describe('calls of one producer take effect in order', () => {
       await Promise.all(calls);
       await world.sleep(22_000);
       expect(await valuesIn(world.cluster.broker(1 + (failed % 3)))).toEqual(values);
+    }),
+  );
+
+  test.each([
+    ['an outage of a minute', 60_000],
+    ['a connection that closes while they wait for a retry', 50],
+  ])('and all end soon after %s', (_, outageMs) =>
+    withMails({}, async (world) => {
+      const sockets = new Set<Connection>();
+      const producer = await producerIn(world, { sockets });
+      const scheduleOne = (value: string) =>
+        producer.schedule({ topic: TOPIC, delay: 0, messages: [{ key: value, value }] });
+      const values = idsOf(300);
+      await scheduleOne(values[0]!);
+      const endMs = world.now() + outageMs;
+      beforeCalls(() => {
+        if (world.now() < endMs) throw new BrokerError('NOT_LEADER_OR_FOLLOWER');
+      });
+      const calls = [scheduleOne(values[1]!)];
+      await world.sleep(50);
+      calls.push(...values.slice(2).map(scheduleOne));
+      await world.sleep(50);
+      for (const socket of sockets) socket.close('the broker restarts');
+      await Promise.all(calls);
+      expect(world.now() - endMs).toBeLessThan(3000);
+      await world.sleep(2000);
+      const delivered = await valuesIn(world.broker);
+      expect([delivered.length, new Set(delivered)]).toEqual([values.length, new Set(values)]);
     }),
   );
 
