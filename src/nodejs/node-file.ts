@@ -1,4 +1,4 @@
-import { close, fdatasync, fstatSync, ftruncate, read, write, writev } from 'node:fs';
+import { close, fdatasync, fstat, ftruncate, read, write, writev, type Stats } from 'node:fs';
 import { DiskFault, type DiskFile } from '../platform/disk.ts';
 import { diskFaultOf } from './disk-fault.ts';
 import { plainBytes } from '../base/bytes.ts';
@@ -45,7 +45,10 @@ export class NodeFile implements DiskFile {
   }
 
   size(): Promise<number> {
-    return this.use(async () => this.sizeNow());
+    return this.use(async () => {
+      const stats = await this.call<Stats>((done) => fstat(this.descriptor, done));
+      return stats.size;
+    });
   }
 
   read(position: number, length: number): Promise<Uint8Array> {
@@ -78,26 +81,15 @@ export class NodeFile implements DiskFile {
   }
 
   truncate(size: number): Promise<void> {
-    return this.use(async () => {
+    return this.use(() => {
       this.beforeChange?.();
-      // Most files that are emptied are new, and ext4 would still journal the truncation.
-      if (size === 0 && this.sizeNow() === 0) return;
-      await this.call<void>((done) => ftruncate(this.descriptor, size, done));
+      return this.call<void>((done) => ftruncate(this.descriptor, size, done));
     });
   }
 
   close(): Promise<void> {
     this.closing ??= this.closeWhenIdle();
     return this.closing;
-  }
-
-  /** The kernel has the size of an open file in memory, so the thread pool would only add cost. */
-  private sizeNow(): number {
-    try {
-      return fstatSync(this.descriptor).size;
-    } catch (error) {
-      throw diskFaultOf(error, this.path);
-    }
   }
 
   private syncNow(): Promise<void> {

@@ -15,8 +15,7 @@ import { METADATA_PARTITION } from '../metadata/metadata-partition.ts';
 
 /**
  * How many replicas are opened or closed concurrently. Each replica opens files, and a broker with
- * thousands of partitions must not run out of file descriptors at startup. Starting the next
- * replica whenever one is open, instead of in groups, was measured to cost more CPU.
+ * thousands of partitions must not run out of file descriptors at startup.
  */
 const AT_ONCE = 16;
 

@@ -76,7 +76,8 @@ export interface RecoveredDirectory {
 
 export async function recoverDirectory(options: RecoveryOptions): Promise<RecoveredDirectory> {
   const { disk, directory } = options;
-  const names = await finishIntents(options);
+  await finishIntents(options);
+  const names = await listOrMakeDirectory(disk, directory);
   const segmentNames = segmentNamesOf(directory, names);
   const newest = newestSegmentIn(names);
   if (newest !== undefined && !segmentNames.includes(newest)) {
@@ -180,17 +181,25 @@ async function removeLeftovers(
  * an intent file that describes it, and this function looks for those files.
  *
  * If it finds the intent file `reset`, the whole log was being replaced. The old files might be
- * damaged, so they are not read. Returns the names of the files that the directory has afterwards.
+ * damaged, so they are not read.
  */
-async function finishIntents(options: RecoveryOptions): Promise<string[]> {
-  const { disk, directory, identity, logger, journaled } = options;
+export async function finishIntents({
+  disk,
+  directory,
+  identity,
+  logger,
+  journaled,
+}: Pick<
+  RecoveryOptions,
+  'disk' | 'directory' | 'identity' | 'logger' | 'journaled'
+>): Promise<void> {
   const names = await listOrMakeDirectory(disk, directory);
   if (names.includes(RESET)) {
     await readIfValid(disk, `${directory}/${RESET}`, (bytes) => decodeLogStart(identity, bytes));
     logger.warn('log-reset-finished', { directory });
     await journaled?.forget();
     await finishReset(disk, directory);
-    return listOrMakeDirectory(disk, directory);
+    return;
   }
   // Finish an interrupted segment swap before removing temporary files, because the replacement
   // segment looks like a temporary file.
@@ -200,7 +209,7 @@ async function finishIntents(options: RecoveryOptions): Promise<string[]> {
     );
     logger.warn('log-swap-finished', { directory, segment: swap.name });
     await recoverSwap(disk, directory, { names, swap });
-    return finishIntents(options);
+    return finishIntents({ disk, directory, identity, logger, journaled });
   }
   for (const name of names) {
     if (name.endsWith(TEMPORARY_SUFFIX)) await disk.remove(`${directory}/${name}`);
@@ -211,9 +220,7 @@ async function finishIntents(options: RecoveryOptions): Promise<string[]> {
     );
     logger.warn('log-rewrite-finished', { directory, bytes: rewrite.bytes.length });
     await finishRewrite(disk, directory, rewrite);
-    return listOrMakeDirectory(disk, directory);
   }
-  return names.filter((name) => !name.endsWith(TEMPORARY_SUFFIX));
 }
 
 /**
@@ -285,8 +292,6 @@ async function reopen(
     return !indexed.has(stem);
   };
   const stale = names.filter(isStale);
-  // The directory of a new log has just been synced for its `log-start`.
-  if (stale.length === 0 && !names.includes(LOG_START)) return;
   for (const name of stale) await disk.remove(`${directory}/${name}`);
   // Make the removals durable. The previous process might also have crashed after it created a
   // segment and before it synced the directory, and this sync covers that case too.
