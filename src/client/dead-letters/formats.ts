@@ -61,7 +61,7 @@ export interface DeadLetter {
   readonly hasRecord: boolean;
   /** The failed record's timestamp as text, if a queue's dead letter has it. */
   readonly sourceTimestamp?: string | undefined;
-  /** A hash of the key and value. */
+  /** A hash of the key and value. Without a copy of them, the timestamp tells records apart. */
   readonly fingerprint: string;
   /** For a consumer group, the retry topic that a retry writes the record to. */
   readonly retryIn?: string | undefined;
@@ -147,6 +147,8 @@ function shareLetterIn(record: RecordView, place: RecordLocation): DeadLetter | 
   if (partition === undefined || offset === undefined) return undefined;
   if (topicNameFault(topic) !== undefined || partition > PARTITION_MAX) return undefined;
   const { key, value } = record;
+  const hasRecord = key !== null || value !== null || withoutShareHeaders(record).length > 0;
+  const sourceTimestamp = textOf(record, SOURCE_TIMESTAMP_HEADER);
   return {
     id: shortIdOf({ topic, partition, offset }),
     groupId,
@@ -157,9 +159,9 @@ function shareLetterIn(record: RecordView, place: RecordLocation): DeadLetter | 
     attempts: wholeNumber(header('attempts')) ?? 0,
     reason: header('reason') ?? '',
     key: key === null ? undefined : decoder.decode(key.subarray(0, KEY_BYTES_SHOWN)),
-    hasRecord: key !== null || value !== null || withoutShareHeaders(record).length > 0,
-    sourceTimestamp: textOf(record, SOURCE_TIMESTAMP_HEADER),
-    fingerprint: fingerprintOf(record),
+    hasRecord,
+    sourceTimestamp,
+    fingerprint: hasRecord ? fingerprintOf(record) : (sourceTimestamp ?? ''),
   };
 }
 

@@ -202,6 +202,26 @@ it('a dead letter without a copy does not run the record of a recreated topic', 
     expect(await open(stage)).toHaveLength(1);
   }));
 
+it('dead letters without a copy stay apart if a recreated topic has the same offset', () =>
+  onShareStage({}, async (queue, stage) => {
+    await queue.useDeadLetters();
+    await queue.configure({ 'errors.deadletterqueue.copy.record.enable': 'false' });
+    await rejectAll(queue, stage, 1);
+    await stage.broker.deleteTopic(A.topic);
+    await stage.broker.createTopic({ name: A.topic, partitionCount: 1 });
+    const later = new BatchBuilder();
+    later.append({ key: null, value: Uint8Array.of(1), timestampMs: 12_345 });
+    await stage.broker.produce({ ...A, acks: -1, timeoutMs: 1000, records: later.finish() });
+    const member = await queue.join('bob');
+    await member.tell('reject', await member.fetch(), { reason: 'No.' });
+    await stage.until(async () => (await queue.letters()).length, 2);
+    expect(await run(putBack(stage.broker, MAILBOX, await open(stage)))).toEqual({
+      lacking: ['orders/0/0'],
+      settled: [expect.stringMatching(/^orders\/0\/0@/)],
+    });
+    expect(await member.fetch()).toHaveLength(1);
+  }));
+
 it.each([
   ['the second batch of records', 4, 0, /^cut$/],
   [
