@@ -210,7 +210,6 @@ class FlotillaProducer {
     const {
       parts: { cluster },
       sender,
-      settings,
     } = this;
     const bytes = contentBytes + SCHEDULE_CALL_BYTES;
     this.backlog.add(bytes);
@@ -218,7 +217,6 @@ class FlotillaProducer {
     const sending = {
       cluster,
       sender,
-      settings,
       retry,
       signal: ended.signal,
       hasDefaultPartitioner: this.hasDefaultPartitioner,

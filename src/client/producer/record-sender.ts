@@ -81,7 +81,7 @@ export class RecordSender implements DeliveryOwner {
   readonly buffer: SendBuffer;
   private readonly budget: Budget;
   private readonly cluster: Cluster;
-  private readonly settings: ProducerSettings;
+  readonly settings: ProducerSettings;
   readonly partitioner: Partitioner;
   private readonly accumulator: RecordAccumulator;
   /** A queue for each topic that has waiting sends. */
@@ -93,7 +93,7 @@ export class RecordSender implements DeliveryOwner {
   /** Collects the topics of a transaction. */
   private readonly topics: Set<string> | undefined;
   /** Aborted by `close`. */
-  private lifetime = new AbortController();
+  lifetime = new AbortController();
 
   constructor(
     cluster: Cluster,

@@ -31,9 +31,10 @@ export interface Sending {
   readonly signal: AbortSignal;
   readonly sender: {
     readonly partitioner: Partitioner;
+    readonly settings: Pick<ProducerSettings, 'retry' | 'deadlineMs'>;
+    readonly lifetime: { readonly signal: AbortSignal };
     awaitPartitions(topic: string): Promise<PartitionMetadata[]>;
   };
-  readonly settings: Pick<ProducerSettings, 'retry' | 'deadlineMs'>;
   /** Importing it here would split the chunk that a browser loads first, and make that larger. */
   readonly retry: typeof retry;
   readonly hasDefaultPartitioner: boolean;
@@ -179,11 +180,13 @@ function inOrder<T>(
  * Every attempt must carry the same request id, so that the brokers apply the request only once.
  */
 async function send(
-  { cluster, signal, settings, retry }: Sending,
+  sending: Sending,
   turn: Turn,
   isLast: boolean,
   attempt: (broker: FlotillaConnection) => Promise<Uint8Array>,
 ) {
+  const { cluster, signal, sender, retry } = sending;
+  const { settings, lifetime } = sender;
   const inTurn = (broker: FlotillaConnection): Promise<Uint8Array> =>
     retryIfThrottled(() =>
       turn(isLast, () => {
@@ -194,6 +197,7 @@ async function send(
   const once = async (retryCount: number): Promise<Uint8Array> => {
     // A connection that was chosen before this wait could be closed by its end.
     await turn(false, async () => undefined);
+    signal.throwIfAborted();
     const response = cluster.request('Produce', inTurn, { retry: false });
     return response.catch((error: KafkaJSProtocolError) => {
       const isLimited =
@@ -202,7 +206,8 @@ async function send(
       throw new KafkaJSNumberOfRetriesExceeded(error, { retryCount, retryTime: 0 });
     });
   };
-  const response = await retry(cluster.options.platform, settings.retry, once, signal);
+  // A disconnect must end the backoff, whose timer would keep the process alive.
+  const response = await retry(cluster.options.platform, settings.retry, once, lifetime.signal);
   return guarded('a response', () => ClusterResponse.decode(response));
 }
 

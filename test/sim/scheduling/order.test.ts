@@ -4,6 +4,7 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import type { BrokerApi } from '../../../src/api/broker-api.ts';
 import { cancelScheduled, finalizeUpgrade } from '../../../src/broker/admin-operation-registry.ts';
+import type { ProducerConfig } from '../../../src/client/types/producer.ts';
 import type { SchedulerCall } from '../../../src/features/scheduling/requests.ts';
 import { Scheduler } from '../../../src/features/scheduling/scheduler.ts';
 import * as handshake from '../../../src/gateway/ws/handshake-response.ts';
@@ -369,6 +370,30 @@ test.each([{ 'scheduled.records.max': 60 }, { 'scheduled.topic.bytes.max': 7000 
       for (const key of ['a', 'b', 'c', 'k']) await schedule(broker, 60_000, [keyed('id0', key)]);
     }),
 );
+
+describe('a call that the brokers keep refusing', () => {
+  async function refusedCall(world: ScheduleWorld, config: ProducerConfig) {
+    for (const id of world.cluster.ids) await openGatewayOf(world, id);
+    const producer = clientIn(world).producer(config);
+    await producer.connect();
+    const call = () => producer.schedule({ topic: TOPIC, delay: 0, messages: [{ value: 'a' }] });
+    await call();
+    beforeCalls(() => {
+      throw new BrokerError('NOT_ENOUGH_REPLICAS');
+    });
+    return { producer, failure: call().catch((error: unknown) => error) };
+  }
+
+  test('does not wait out its backoff after a disconnect', () =>
+    withMails({}, async (world) => {
+      const retry = { initialRetryTime: 100_000, maxRetryTime: 100_000 };
+      const { producer, failure } = await refusedCall(world, { retry });
+      await producer.disconnect();
+      const disconnectedMs = world.now();
+      expect(await failure).toMatchObject({ retriable: false });
+      expect(world.now()).toBe(disconnectedMs);
+    }));
+});
 
 describe('an ID whose key changes', () => {
   test('replaces its record, in later calls and within one call', () =>
