@@ -218,13 +218,13 @@ class FlotillaProducer {
       cluster,
       sender,
       retry,
+      startedMs: cluster.options.platform.clock.monotonic(),
       signal: ended.signal,
       hasDefaultPartitioner: this.hasDefaultPartitioner,
       newId: () => this.newId(),
     };
-    const startedMs = cluster.options.platform.clock.monotonic();
     const work = import('./scheduled-records.ts').then((all) => call(all, sending));
-    const result = sender.inTime({ startedMs }, work);
+    const result = sender.inTime(sending, work);
     result.then(
       () => this.backlog.remove(bytes, true),
       (error: unknown) => {

@@ -336,12 +336,16 @@ export class RecordSender implements DeliveryOwner {
   }
 
   /** Settles like `work`, or rejects at the send's delivery deadline. */
-  inTime<T>({ startedMs }: Pick<SendRequest, 'startedMs'>, work: Promise<T>): Promise<T> {
+  inTime<T>(
+    call: { readonly startedMs: number; readonly lastError?: Error | undefined },
+    work: Promise<T>,
+  ): Promise<T> {
     const { clock } = this.cluster.options.platform;
     const { deadlineMs } = this.settings;
     if (deadlineMs === Infinity) return work;
-    return withTimeout(clock, Math.max(startedMs + deadlineMs - clock.monotonic(), 0), work, () => {
-      throw expired(timedOut(deadlineMs));
+    const leftMs = Math.max(call.startedMs + deadlineMs - clock.monotonic(), 0);
+    return withTimeout(clock, leftMs, work, () => {
+      throw expired(call.lastError ?? timedOut(deadlineMs));
     });
   }
 

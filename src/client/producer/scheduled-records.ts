@@ -35,6 +35,8 @@ export interface Sending {
     readonly lifetime: { readonly signal: AbortSignal };
     awaitPartitions(topic: string): Promise<PartitionMetadata[]>;
   };
+  /** Why the current request last failed. The call reports it at its deadline. */
+  lastError?: Error | undefined;
   /** Importing it here would split the chunk that a browser loads first, and make that larger. */
   readonly retry: typeof retry;
   readonly hasDefaultPartitioner: boolean;
@@ -200,6 +202,7 @@ async function send(
     signal.throwIfAborted();
     const response = cluster.request('Produce', inTurn, { retry: false });
     return response.catch((error: KafkaJSProtocolError) => {
+      sending.lastError = error;
       const isLimited =
         error.type === 'UNKNOWN_TOPIC_OR_PARTITION' || settings.deadlineMs === Infinity;
       if (!error.retriable || !isLimited || retryCount < LIMITED_RETRIES) throw error;
@@ -208,6 +211,7 @@ async function send(
   };
   // A disconnect must end the backoff, whose timer would keep the process alive.
   const response = await retry(cluster.options.platform, settings.retry, once, lifetime.signal);
+  sending.lastError = undefined;
   return guarded('a response', () => ClusterResponse.decode(response));
 }
 

@@ -384,6 +384,15 @@ describe('a call that the brokers keep refusing', () => {
     return { producer, failure: call().catch((error: unknown) => error) };
   }
 
+  test('fails with their error at its deadline', () =>
+    withMails({}, async (world) => {
+      const { failure } = await refusedCall(world, { deliveryTimeoutMs: 20_000 });
+      expect(await failure).toMatchObject({
+        name: 'KafkaJSNumberOfRetriesExceeded',
+        cause: { type: 'NOT_ENOUGH_REPLICAS' },
+      });
+    }));
+
   test('does not wait out its backoff after a disconnect', () =>
     withMails({}, async (world) => {
       const retry = { initialRetryTime: 100_000, maxRetryTime: 100_000 };
