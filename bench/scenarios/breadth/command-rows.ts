@@ -2,6 +2,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { freeDevPort } from '../../../test/e2e/cli/dev-process.ts';
 import { BINARY } from './http-rows.ts';
 import { messageOf, oneByOne, range, type Row } from './row.ts';
@@ -30,11 +31,11 @@ async function startDev({ dist, cluster }: Stage): Promise<void> {
     `${await freeDevPort()}`,
   ];
   const dev = spawn(process.execPath, [join(dist, 'command/main.js'), ...words], {
-    stdio: ['ignore', 'pipe', 'inherit'],
+    stdio: ['ignore', 'pipe', 'pipe'],
   });
   dev.stdout.once('data', () => dev.kill('SIGINT'));
-  const [code] = await once(dev, 'exit');
-  if (code !== 0) throw new Error(`flotilla dev exited with code ${code}.`);
+  const [errors, [code]] = await Promise.all([text(dev.stderr), once(dev, 'exit')]);
+  if (code !== 0) throw new Error(`flotilla dev exited with code ${code}: ${errors}`);
 }
 
 const kcat = (stage: Stage, args: readonly string[], input?: string) =>
