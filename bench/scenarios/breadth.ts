@@ -51,7 +51,8 @@ const show = (value: number) => Number(value.toPrecision(3)).toLocaleString('en'
 const printRow = (cells: readonly string[]) => console.log(`| ${cells.join(' | ')} |`);
 
 const columns = ['per second', 'client µs', 'brokers µs', 'CPU against the yardstick'];
-if (flags.against) columns.push('the same, other build', 'CPU against the other build', 'rounds won');
+if (flags.against)
+  columns.push('the same, other build', 'CPU against the other build', 'rounds won');
 printRow(['row', 'input', 'yardstick', ...columns]);
 printRow(['---', '---', '---', ...columns.map(() => '--:')]);
 

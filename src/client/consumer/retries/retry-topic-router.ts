@@ -345,8 +345,13 @@ function parkedMessage(
   };
 }
 
+/** A worker asks whether its next record is due whenever one of the partition's calls ends. */
+const parsedFacts = new WeakMap<MessageHeaders, RetryFacts | undefined>();
+
 function factsOf({ headers }: KafkaMessage): RetryFacts | undefined {
-  return factsIn((name) => [headers[name]].flat()[0]);
+  return parsedFacts.getOrInsertComputed(headers, () =>
+    factsIn((name) => [headers[name]].flat()[0]),
+  );
 }
 
 function withoutFacts(headers: MessageHeaders): MessageHeaders {
