@@ -3,7 +3,11 @@
 // generated protobuf code for a smaller, table-driven version. Sizes are measured after
 // minification and gzip.
 import { describe, expect, it } from 'vitest';
-import { type BrowserEntry, modulesForBrowser } from '../../support/browser-bundle.ts';
+import {
+  type BrowserEntry,
+  modulesForBrowser,
+  scriptForBrowser,
+} from '../../support/browser-bundle.ts';
 import { bytesMaxOf } from '../../support/size-limits.ts';
 
 const KIB = 1024;
@@ -40,4 +44,10 @@ describe.each(Object.entries(BYTES_MAX))('the %s build', (entry, bytesMax) => {
     if (entry === 'core')
       expect(inputs.filter((file) => /client\/(admin|consumer|producer)\//.test(file))).toEqual([]);
   });
+});
+
+// The type check allows these methods, because brokers use them.
+it('calls no method of Node 26 that the oldest supported browsers lack', async () => {
+  const script = await scriptForBrowser('browser', 'flotilla');
+  expect(script.match(/\.getOrInsert\w*|Math\.sumPrecise|Iterator\.concat/g)).toBeNull();
 });

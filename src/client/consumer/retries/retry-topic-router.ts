@@ -346,12 +346,12 @@ function parkedMessage(
 }
 
 /** A worker asks whether its next record is due whenever one of the partition's calls ends. */
-const parsedFacts = new WeakMap<MessageHeaders, RetryFacts | undefined>();
+const parsedFacts = new WeakMap<MessageHeaders, RetryFacts>();
 
 function factsOf({ headers }: KafkaMessage): RetryFacts | undefined {
-  return parsedFacts.getOrInsertComputed(headers, () =>
-    factsIn((name) => [headers[name]].flat()[0]),
-  );
+  const facts = parsedFacts.get(headers) ?? factsIn((name) => [headers[name]].flat()[0]);
+  if (facts !== undefined) parsedFacts.set(headers, facts);
+  return facts;
 }
 
 function withoutFacts(headers: MessageHeaders): MessageHeaders {
