@@ -18,7 +18,7 @@ const MAIN = 'dist/command/main.js';
 const RELEASES: readonly Release[] = [
   { version: '0.7.0', commit: '69b88d210' },
   { version: '0.12.0', commit: 'b2e23a786' },
-  { version: '0.13.0', commit: 'dfbe82f82' },
+  { version: '0.13.0', commit: '88b09f6ee' },
 ];
 
 export const LAST_RELEASE = RELEASES.at(-1)!;
