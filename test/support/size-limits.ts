@@ -4,12 +4,12 @@
  */
 const RELEASED_BYTES = {
   /** Minified and gzipped. */
-  light: 98_623,
-  browser: 139_236,
+  light: 101_562,
+  browser: 143_258,
   /** All assets, gzipped. */
-  console: 197_000,
+  console: 198_015,
   /** `flotilla-client` together with its dependencies. */
-  clientPackage: 4_149_148,
+  clientPackage: 3_719_875,
 };
 const GROWTH_MAX = 1.03;
 
