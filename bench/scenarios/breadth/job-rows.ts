@@ -22,14 +22,20 @@ const work =
   };
 
 const schedule =
-  (isBatched: boolean): Work =>
+  (isBatched: boolean, idOf?: (n: number) => string): Work =>
   ({ kafka }, topic, input) => {
     const typed = kafka.topic(topic);
     return inCalls(isBatched ? input : { ...input, perCall: 1 }, isBatched ? 4 : 256, (numbers) => {
-      const messages = numbers.map((n) => ({ key: `key-${n}`, value: input.order(n) }));
+      const messages = numbers.map((n) => ({
+        id: idOf?.(n),
+        key: `key-${n}`,
+        value: input.order(n),
+      }));
       return typed.schedule(messages, { delay: '24h' });
     });
   };
+
+const ownId = (n: number): string => `reminder-${n}`;
 
 const scheduleAndDeliver: Work = async (stage, topic, input) => {
   const typed = stage.kafka.topic(topic);
@@ -104,6 +110,13 @@ export const JOB_ROWS: readonly Row[] = [
     ...FEW,
     yardstick: 'send-single',
     prepare: writing(schedule(false)),
+  },
+  { name: 'schedule-id', ...SOME, yardstick: 'send', prepare: writing(schedule(true, ownId)) },
+  {
+    name: 'schedule-id-single',
+    ...FEW,
+    yardstick: 'send-single',
+    prepare: writing(schedule(false, ownId)),
   },
   { name: 'consume-and-send', ...SOME, prepare: copy },
   {
