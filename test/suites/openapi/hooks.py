@@ -73,6 +73,10 @@ def before_call(context, case, kwargs):
         use_existing_names(case, choice // 4)
     if operation_id(case) == "consume" and choice % 3 == 0:
         case.headers["Accept"] = "text/event-stream"
+    # A read of this topic waits 20 seconds for its open transaction, so only a few keep it.
+    if operation_id(case) == "consume" and case.path_parameters.get("topic") == "mails":
+        if choice % 17 != 0:
+            case.path_parameters["topic"] = "orders"
     end_live_reads(case)
 
 
