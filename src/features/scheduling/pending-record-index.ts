@@ -68,6 +68,11 @@ export class DueIndex {
     return slot === NONE ? undefined : this.entryAt(slot);
   }
 
+  /** The key is a range of `bytes`. */
+  has(bytes: Uint8Array, start: number, end: number): boolean {
+    return this.slotOf(bytes, start, end) !== NONE;
+  }
+
   isCurrent({ slot, offset }: Entry): boolean {
     return slot < this.allocated && this.float(slot, OFFSET) === offset;
   }
@@ -145,8 +150,8 @@ export class DueIndex {
    * Returns the slot that holds this key, or NONE. The key's hash stays in `hasher`, so that
    * `allocate` can reuse it.
    */
-  private slotOf(key: Uint8Array): number {
-    this.hasher.of(key, 0, key.length);
+  private slotOf(key: Uint8Array, start = 0, end = key.length): number {
+    this.hasher.of(key, start, end);
     const { hash } = this.hasher;
     let slot = this.buckets[this.bucketOf(hash[0]!)]!;
     for (; slot !== NONE; slot = this.int(slot, NEXT)) {

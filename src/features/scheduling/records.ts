@@ -7,6 +7,7 @@ import { MalformedBytes } from '../../base/byte-reader.ts';
 import { flotilla } from '../../protocol/generated/cluster.js';
 import { flotilla as storage } from '../../protocol/generated/schedule.js';
 import type { RecordHeader } from '../../record/record-cursor.ts';
+import type { DueIndex } from './pending-record-index.ts';
 import { messageFromWire, messageToWire } from './schedule-request-codec.ts';
 import type { ScheduledMessage } from './requests.ts';
 
@@ -73,8 +74,15 @@ export function pendingKey(topicId: string, id: string): Uint8Array {
   return encoder.encode(`p:${topicId}:${id}`);
 }
 
-/** The keys by id. They share one buffer, because allocating one for each costs more than a lookup. */
-export function pendingKeys(topicId: string, ids: readonly string[]): Map<string, Uint8Array> {
+/**
+ * The keys by id. They share one buffer, because allocating one for each costs more than a lookup.
+ * With `index`, only the keys that it has.
+ */
+export function pendingKeys(
+  topicId: string,
+  ids: readonly string[],
+  index?: Pick<DueIndex, 'has'>,
+): Map<string, Uint8Array> {
   const prefix = `p:${topicId}:`;
   const text = prefix + ids.join(prefix);
   const all = encoder.encode(text);
@@ -83,8 +91,8 @@ export function pendingKeys(topicId: string, ids: readonly string[]): Map<string
   let end = 0;
   for (const id of ids) {
     const start = end;
-    end += prefix.length + id.length;
-    keys.set(id, isAscii ? all.subarray(start, end) : pendingKey(topicId, id));
+    end += isAscii ? prefix.length + id.length : pendingKey(topicId, id).length;
+    if (index === undefined || index.has(all, start, end)) keys.set(id, all.subarray(start, end));
   }
   return keys;
 }

@@ -5,8 +5,8 @@
  * Of two attempts, the lower one therefore either stores its record before the higher one looks for
  * it, or is refused and starts again with a higher version.
  */
+import { extend, FNV_BASIS } from '../../base/fnv.ts';
 import type { Clock } from '../../platform/clock.ts';
-import { murmur2 } from '../../record/murmur2.ts';
 import type { Entry } from './pending-record-index.ts';
 
 /** Reservations are forgotten in generations. One ends after this long, or at this size. */
@@ -21,12 +21,14 @@ export function versionAfter(version: number, clock: Clock): number {
 
 export class Reservations {
   private readonly clock: Clock;
-  /** Versions by the hash of a record's key in the log. A collision costs only another attempt. */
+  /** Versions by the hash of a topic and an id. A collision costs only another attempt. */
   private versions = new Map<number, number>();
   private olderVersions = new Map<number, number>();
   private generationEndMs = 0;
   /** No version that was forgotten, stored, or reserved with an earlier leader is above this. */
   private floor: number;
+  /** No version in the maps is above this, so most attempts need no lookup. */
+  private ceiling = 0;
   /** By offset, when each hold ends. The earliest end comes first. */
   private readonly holds = new Map<number, number>();
 
@@ -40,25 +42,25 @@ export class Reservations {
     this.floor = Math.max(this.floor, version);
   }
 
-  /** Reserves all of the keys, or returns a version that the next attempt must exceed. */
-  reserve(keys: readonly Uint8Array[], version: number): number | undefined {
+  /** Reserves all of the ids, or returns a version that the next attempt must exceed. */
+  reserve(topicId: string, ids: readonly string[], version: number): number | undefined {
     this.forgetOld();
-    const hashes = keys.map(murmur2);
-    const highest = hashes.reduce((most, one) => Math.max(most, this.get(one)), this.floor);
+    const hashes = hashesOf(topicId, ids);
+    const contested = version > this.ceiling ? [] : hashes;
+    const highest = contested.reduce((most, one) => Math.max(most, this.get(one)), this.floor);
     if (highest >= version) return highest;
-    for (const hash of hashes) this.versions.set(hash, version);
+    for (const hash of hashes) this.set(hash, version);
     return undefined;
   }
 
-  /** Refuses the attempts below `version`, also if they have already reserved these keys. */
-  fence(keys: readonly Uint8Array[], version: number): void {
+  /** Refuses the attempts below `version`, also if they have already reserved these ids. */
+  fence(topicId: string, ids: readonly string[], version: number): void {
     this.forgetOld();
-    for (const hash of keys.map(murmur2))
-      this.versions.set(hash, Math.max(this.get(hash), version));
+    for (const hash of hashesOf(topicId, ids)) this.set(hash, Math.max(this.get(hash), version));
   }
 
-  isReserved(key: Uint8Array, version: number): boolean {
-    return this.get(murmur2(key)) === version;
+  isReserved(topicId: string, id: string, version: number): boolean {
+    return this.get(fnv1a(id, fnv1a(topicId))) === version;
   }
 
   /** Gives a record's replacement in another partition time to finish before it is fenced. */
@@ -76,6 +78,11 @@ export class Reservations {
     return this.versions.get(hash) ?? this.olderVersions.get(hash) ?? 0;
   }
 
+  private set(hash: number, version: number): void {
+    this.versions.set(hash, version);
+    this.ceiling = Math.max(this.ceiling, version);
+  }
+
   private forgetOld(): void {
     const nowMs = this.clock.monotonic();
     for (const [offset, untilMs] of this.holds) {
@@ -87,4 +94,16 @@ export class Reservations {
     [this.olderVersions, this.versions] = [this.versions, new Map()];
     this.generationEndMs = nowMs + GENERATION_MS;
   }
+}
+
+function hashesOf(topicId: string, ids: readonly string[]): number[] {
+  const seed = fnv1a(topicId);
+  return ids.map((id) => fnv1a(id, seed));
+}
+
+/** Every scheduler hashes every id, so this works on the string, without encoding it. */
+function fnv1a(text: string, seed = FNV_BASIS): number {
+  let hash = seed;
+  for (let at = 0; at < text.length; at += 1) hash = extend(hash, text.charCodeAt(at));
+  return hash;
 }

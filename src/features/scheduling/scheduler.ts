@@ -223,7 +223,7 @@ export class Scheduler {
     for (const { id, hasNewId, afterRequest } of batches.flatMap(({ batch }) => batch)) {
       if (foreign.has(id)) throw idTaken(id, topic);
       if (afterRequest !== undefined) this.requireStored(afterRequest);
-      if (version > 0 && !hasNewId && !state.reservations.isReserved(keys.get(id)!, version))
+      if (version > 0 && !hasNewId && !state.reservations.isReserved(topicId, id, version))
         return { conflict: version };
     }
     const mayBeLate = !('atMs' in time) && this.modules.clusterTime.isOpen;
@@ -290,10 +290,9 @@ export class Scheduler {
     const { index, reservations } = state;
     const { topicId, ownIds, otherRequestIds, version } = call;
     const { topic, requestId, ids, allowedKeys } = call.request;
-    const keys = pendingKeys(topicId, ids);
-    const reserved = [...keys.values(), ...pendingKeys(topicId, ownIds).values()];
-    const conflict = reservations.reserve(reserved, version);
+    const conflict = reservations.reserve(topicId, ids.concat(ownIds), version);
     if (conflict !== undefined) return { conflict };
+    const keys = pendingKeys(topicId, ids, index);
     const isAllowed = filterOf(allowedKeys);
     const hold = (stored: Stored, entry: Entry, id: string): true => {
       if (!isAllowed(stored)) throw idTaken(id, topic);
@@ -333,7 +332,7 @@ export class Scheduler {
 
   private async fence({ topicId, ids, version }: Call<'fence'>): Promise<SchedulerResponse> {
     const { state, log } = this;
-    state.reservations.fence([...pendingKeys(topicId, ids).values()], version);
+    state.reservations.fence(topicId, ids, version);
     const versions = ids.map((id) => state.versionOfReplacement(topicId, id));
     await Promise.all([log.replica.confirmLeadership(), log.committed()]);
     return { versions };

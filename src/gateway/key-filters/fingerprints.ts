@@ -2,8 +2,8 @@
  * A fingerprint is a hash of the part of a key that readers ask for, and a cut says where that part
  * ends. `customer-7/` and `customer-12345/` are different patterns with the same cut.
  */
+import { extend, FNV_BASIS } from '../../base/fnv.ts';
 import type { KeyPattern } from '../../record/key-filter.ts';
-import { extend, FNV_BASIS } from './key-index.ts';
 import { KEY_BYTES_MAX } from './patterns.ts';
 
 /** The low byte counts occurrences of the separator in the high byte, or all bytes if that is 0. */

@@ -2,10 +2,9 @@
  * Finds the readers that want a key, with one lookup for each pattern length in use. It stores only
  * the hashes of patterns, so a collision wakes a reader in vain.
  */
+import { extend, FNV_BASIS } from '../../base/fnv.ts';
 import type { BatchKeys, KeyPattern } from '../../record/key-filter.ts';
 
-export const FNV_BASIS = 0x811c_9dc5 | 0;
-const FNV_PRIME = 0x0100_0193;
 /** Hashed after the bytes of an exact key. No byte has this value. */
 const END_OF_KEY = 256;
 
@@ -59,10 +58,6 @@ function slotOfPattern({ bytes, isExact }: KeyPattern): number {
   let hash = FNV_BASIS;
   for (const byte of bytes) hash = extend(hash, byte);
   return slotOf(isExact ? extend(hash, END_OF_KEY) : hash);
-}
-
-export function extend(hash: number, byte: number): number {
-  return Math.imul(hash ^ byte, FNV_PRIME);
 }
 
 /** V8 stores an integer of 31 bits without allocating. */

@@ -415,6 +415,19 @@ describe('an ID whose key changes', () => {
       expect(await valuesIn(broker)).toEqual(['a', 'id11']);
     }));
 
+  test('replaces its record if IDs in the call are not ASCII', () =>
+    withMails({}, async ({ broker, sleep }) => {
+      const ids = ['zoë', 'a', '注文-😀', 'b'];
+      for (const key of IDS)
+        await schedule(
+          broker,
+          3000,
+          ids.map((id) => keyed(id, key)),
+        );
+      await sleep(4000);
+      expect(await valuesIn(broker)).toEqual(ids);
+    }));
+
   test('keeps its record if the new one is rejected', () =>
     withMails({ settings: { 'scheduled.topic.bytes.max': 1000 } }, async ({ broker, sleep }) => {
       await schedule(broker, 3000, [keyed('a')]);
