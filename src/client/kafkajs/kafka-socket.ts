@@ -5,8 +5,8 @@
  *   connecting -> open -> ended
  *
  * `end` is emitted when the broker closes the connection cleanly. `error` is emitted when the
- * broker is unreachable, rejects the connection, or the connection is lost. Both are followed by
- * `close`.
+ * broker is unreachable or rejects the connection, or the connection is lost or ended before it is
+ * open. Both are followed by `close`.
  */
 import { MESSAGE_BYTES_MAX } from '../../protocol/kafka/web-socket-constants.ts';
 import type { StandardWebSocket } from '../browser/browser-socket.ts';
@@ -212,6 +212,8 @@ export class KafkaSocket {
       return this;
     }
     this.giveUp();
+    // Without an error, kafkajs waits for its connection timeout, and then ends its next socket too.
+    this.error ??= new SocketError('ECONNRESET', 'The socket was closed while it was connecting.');
     this.over();
     return this;
   }

@@ -186,14 +186,14 @@ test('emits no event other than close after end() is called', () => {
   expect(events).toEqual(['connected', 'closed false']);
 });
 
-test('the socket aborts all connection attempts if end() is called before it connects', () => {
+test('the socket aborts all connection attempts, and fails, if end() is called before it connects', () => {
   const { socket, events } = connect(['ws://one:1', 'ws://two:2', 'ws://three:3']);
   vi.advanceTimersByTime(250);
   socket.end();
   vi.advanceTimersByTime(10_000);
   expect(made().map(({ isClosed }) => isClosed)).toEqual([true, true]);
   for (const one of made()) one.fail('closed before it was open');
-  expect(events).toEqual(['closed false']);
+  expect(events).toEqual([expect.stringContaining('while it was connecting'), 'closed true']);
 });
 
 test("write() returns false when the WebSocket's send buffer is full, and the socket emits drain once the buffer has mostly emptied", () => {
