@@ -27,7 +27,7 @@ const schedule =
     const typed = kafka.topic(topic);
     return inCalls(isBatched ? input : { ...input, perCall: 1 }, isBatched ? 4 : 256, (numbers) => {
       const messages = numbers.map((n) => ({
-        id: idOf?.(n),
+        ...(idOf && { id: idOf(n) }),
         key: `key-${n}`,
         value: input.order(n),
       }));
