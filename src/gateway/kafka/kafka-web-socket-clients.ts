@@ -3,10 +3,9 @@
  * URL names the broker that the client wants. If that is another broker, the connection is relayed
  * to it.
  *
- * While that broker is down, this broker responds in its place to a client that needs no login, with
- * not-leader errors that name the current leaders. This redirects the client faster than closing the
- * connection would. If that broker may be running behind a broken link, the client is refused, so
- * that it tries its next URL.
+ * While that broker is down, this broker responds in its place, with not-leader errors that name
+ * the current leaders. This redirects the client faster than closing the connection would. If that
+ * broker may be running behind a broken link, the client is refused, so that it tries its next URL.
  */
 import type { FrameBudget } from '../memory/frame-budget.ts';
 import type { NodeId } from '../../model/ids.ts';
@@ -115,12 +114,9 @@ export class KafkaWebSocketClients {
       rejectConnection(connection, `There is no broker ${broker} in this cluster.`, CLOSE.policy);
       return CLOSED_CLIENT;
     }
-    if (isRelayed) return this.relayToBroker(connection, broker, login);
-    if (login === undefined) return this.placeholder(connection, broker);
-    // kafkajs closes its connections to a broker that a Metadata response omits. If one of them is
-    // logging in, it takes that for a failed login, and does not retry.
-    rejectConnection(connection, `Broker ${broker} cannot be reached.`, CLOSE.tryAgainLater);
-    return CLOSED_CLIENT;
+    return isRelayed
+      ? this.relayToBroker(connection, broker, login)
+      : this.placeholder(connection, broker, login);
   }
 
   private serve(
@@ -165,7 +161,11 @@ export class KafkaWebSocketClients {
     });
   }
 
-  private placeholder(connection: SessionConnection, broker: NodeId): WebSocketClient {
+  private placeholder(
+    connection: SessionConnection,
+    broker: NodeId,
+    login: PassedClient['login'],
+  ): WebSocketClient {
     const { others, sessions } = this.modules;
     const clock = sessions.guardOf(connection).clock(this.modules.clock);
     const check = (): void => {
@@ -174,7 +174,7 @@ export class KafkaWebSocketClients {
       else timer = clock.setTimer(PLACEHOLDER_CHECK_MS, check);
     };
     let timer = clock.setTimer(PLACEHOLDER_CHECK_MS, check);
-    const session = this.serve(connection, undefined, () => timer.cancel());
+    const session = this.serve(connection, login, () => timer.cancel());
     return asWebSocketClient(session);
   }
 }
