@@ -292,7 +292,9 @@ export class Scheduler {
     const { topic, requestId, ids, allowedKeys } = call.request;
     const conflict = reservations.reserve(topicId, ids.concat(ownIds), version);
     if (conflict !== undefined) return { conflict };
-    const keys = pendingKeys(topicId, ids, index);
+    // Records with the other ids can arrive during a read, so a read must watch all of them.
+    const mustRead = pendingKeys(topicId, ids, index).size > 0;
+    const keys = mustRead ? pendingKeys(topicId, ids) : NO_KEYS;
     const isAllowed = filterOf(allowedKeys);
     const hold = (stored: Stored, entry: Entry, id: string): true => {
       if (!isAllowed(stored)) throw idTaken(id, topic);
