@@ -4,6 +4,7 @@ import { PARTITIONS } from './commands.ts';
 const LOG_LINES_MAX = 12;
 /** The kafkajs probe logs this and the broker's address for each FindCoordinator. */
 export const LOOKUP = 'asked for its coordinator at';
+export const LOGIN_NOT_CONNECTED = 'authentication failed: Not connected';
 /** The most that one lookup can excuse. kafkajs restarts a consumer after about 10 seconds. */
 const BACKOFF_MS_MAX = 12_000;
 
@@ -30,6 +31,10 @@ export class ClientHistory {
   log: readonly string[] = [];
   /** The messages of the whole log. */
   readonly messages: string[] = [];
+  /** The logins that failed because the client had closed their connection, which was intact. */
+  abandonedLogins = 0;
+  /** By the broker's address. */
+  private readonly sockets = new Map<string, string>();
   private readonly joinSteps: { readonly text: string; readonly atMs: number }[] = [];
   private readonly progressMs = PARTITIONS.map((): number[] => []);
 
@@ -41,7 +46,13 @@ export class ClientHistory {
     } else if (event === 'committed') {
       this.outcomes.set(Number(text), { kind: event });
       for (const times of this.progressMs) times.push(Date.now());
+    } else if (event === 'socket') {
+      const [change, address] = words as [string, string];
+      if (change !== 'closed' || this.sockets.get(address) === 'opened')
+        this.sockets.set(address, change);
     } else {
+      if (text.includes(LOGIN_NOT_CONNECTED) && this.sockets.get(words.at(-1)!) === 'closed')
+        this.abandonedLogins += 1;
       if (event === 'aborted')
         this.outcomes.set(Number(words[0]), { kind: event, error: words.slice(1).join(' ') });
       if (event === 'failed') this.failures.set(text, (this.failures.get(text) ?? 0) + 1);

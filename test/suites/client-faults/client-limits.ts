@@ -2,6 +2,7 @@
  * The failures that no broker can prevent. The matrix reports them, and does not fail. An entry
  * excuses one outcome, up to a bound, and only if the client's own error or history shows the cause.
  */
+import { LOGIN_NOT_CONNECTED, type ClientHistory } from './client-history.ts';
 import { PARTITIONS } from './commands.ts';
 import { GAP_MS_MAX, type Problem } from './problems.ts';
 
@@ -39,6 +40,19 @@ function failedEnd(cause: RegExp, idleMsMin = 0): ClientLimit['excuses'] {
     const outcome = outcomes.get(problem.number);
     const isThatCommit = call === 'commit' && outcome?.error === stopped?.error;
     return isThatCommit && problem.counts.every((count) => count === 1);
+  };
+}
+
+/** One login can fail the pending send to each partition. */
+function failedLogin(
+  cause: string,
+  logins: (history: ClientHistory) => number,
+): ClientLimit['excuses'] {
+  return (problem) => {
+    if (problem.kind !== 'stopped' && problem.kind !== 'failed-send') return false;
+    const calls = problem.kind === 'stopped' ? 1 : problem.count;
+    const callsMax = logins(problem.client.history) * PARTITIONS.length;
+    return problem.error.includes(cause) && calls <= callsMax;
   };
 }
 
@@ -82,13 +96,18 @@ export const CLIENT_LIMITS: readonly ClientLimit[] = [
     manual: 'A login can also fail with `Closed connection`',
     library: /^kafkajs/,
     fault: ANY_FAULT,
-    excuses: (problem) => {
-      if (problem.kind !== 'stopped' && problem.kind !== 'failed-send') return false;
-      const calls = problem.kind === 'stopped' ? 1 : problem.count;
-      const logins = problem.client.history.countLogged(/^Response without match/);
-      const isLogin = problem.error.includes('authentication failed: Closed connection');
-      return isLogin && calls <= logins * PARTITIONS.length;
-    },
+    excuses: failedLogin('authentication failed: Closed connection', (history) =>
+      history.countLogged(/^Response without match/),
+    ),
+  },
+  // It closes its connections to a broker that a Metadata response omits. Over a WebSocket, another
+  // broker accepts logins in the place of that one, so that it can forward a transaction's only EndTxn.
+  {
+    name: 'kafkajs closes a connection during its login',
+    manual: 'learns during the login that the broker has stopped',
+    library: /^kafkajs-websocket$/,
+    fault: /^rolling-restart/,
+    excuses: failedLogin(LOGIN_NOT_CONNECTED, (history) => history.abandonedLogins),
   },
   // A logged error response would be the broker's fault, because it must always name a coordinator.
   {

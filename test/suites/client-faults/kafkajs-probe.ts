@@ -4,6 +4,13 @@ import type { Kafka, KafkaConfig, LogEntry } from 'kafkajs';
 import { LOOKUP } from './client-history.ts';
 import { PARTITIONS, PAUSE_MS, repeat, serve, untilDone, type Run } from './commands.ts';
 
+/** The log is the only place where kafkajs tells who ended a connection. */
+const SOCKET_CHANGES = [
+  ['opened', /^Connecting/],
+  ['lost', /^(Kafka server has closed connection|Connection error|Connection timeout)/],
+  ['closed', /^disconnecting/],
+] as const;
+
 async function load(library?: string): Promise<(config: KafkaConfig) => Kafka> {
   if (library === 'flotilla') {
     const flotilla = await import('../../../src/client/index.ts');
@@ -17,6 +24,7 @@ async function load(library?: string): Promise<(config: KafkaConfig) => Kafka> {
     new kafkajs.Kafka({
       ...config,
       brokers: ['flotilla:9092'],
+      logLevel: kafkajs.logLevel.DEBUG,
       socketFactory: socketFactory(config.brokers as string[]),
     });
 }
@@ -24,8 +32,11 @@ async function load(library?: string): Promise<(config: KafkaConfig) => Kafka> {
 const create = await load(process.argv[2]);
 
 function clientOf(...[{ clientId, brokers, username, password }, report]: Parameters<Run>): Kafka {
-  const log = ({ log: { message, error = '', broker = '' } }: LogEntry): void =>
-    report('log', message, error, broker);
+  const log = ({ label, log: { message, error = '', broker = '' } }: LogEntry): void => {
+    const change = SOCKET_CHANGES.find(([, text]) => text.test(message))?.[0];
+    if (change !== undefined) report('socket', change, broker);
+    if (label !== 'DEBUG') report('log', message, error, broker);
+  };
   const sasl = { mechanism: 'scram-sha-256', username, password } as const;
   return create({ clientId, brokers, sasl, logCreator: () => log });
 }

@@ -14,6 +14,7 @@
  *   CLIENT_ID aborted NUMBER [ERROR]
  *   CLIENT_ID failed TEXT                   a send failed although the client had retries left
  *   CLIENT_ID stopped TEXT                  the client object cannot be used any more
+ *   CLIENT_ID socket opened|lost|closed ADDRESS     only kafkajs, which also closes a lost one
  *   CLIENT_ID log TEXT
  */
 import { spawn, type ChildProcessByStdio } from 'node:child_process';

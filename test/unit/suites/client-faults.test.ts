@@ -155,6 +155,19 @@ it.each([
 );
 
 it.each([
+  ['opened one, closed one', 3, 'limit'],
+  ['opened one, closed one', 4, 'FAILED'],
+  ['opened one, lost one, closed one', 1, 'FAILED'],
+  ['opened one, opened two, closed two', 1, 'FAILED'],
+])('after "%s", %i sends that fail to log in to broker one are %s', (changes, count, verdict) => {
+  const error = 'SASL SCRAM SHA256 authentication failed: Not connected';
+  const lines = changes.split(', ').map((change) => `socket ${change}`);
+  const client = clientOf('kafkajs-websocket', 'produce', ...lines, `log ${error} one`);
+  const problem = { client, kind: 'failed-send', error, count } as const;
+  expect(verdictOf('rolling-restart', [problem])).toBe(verdict);
+});
+
+it.each([
   ['asked one, asked one, asked two', 'limit'],
   ['asked one, asked two, asked two', 'FAILED'],
   ['asked one, Consumer has joined, Stopped', 'FAILED'],
