@@ -6,12 +6,17 @@ import type { BrokerApi } from '../../../src/api/broker-api.ts';
 import { cancelScheduled, finalizeUpgrade } from '../../../src/broker/admin-operation-registry.ts';
 import type { ProducerConfig } from '../../../src/client/types/producer.ts';
 import type { SchedulerCall } from '../../../src/features/scheduling/requests.ts';
+import { SchedulerLog } from '../../../src/features/scheduling/scheduler-log.ts';
 import { Scheduler } from '../../../src/features/scheduling/scheduler.ts';
 import * as handshake from '../../../src/gateway/ws/handshake-response.ts';
 import { BrokerError } from '../../../src/model/errors.ts';
 import { SCHEDULE_TOPIC } from '../../../src/model/topic-partition.ts';
 import type { Connection } from '../../../src/platform/network.ts';
-import { SCHEDULER_COUNT, schedulerOfId } from '../../../src/record/schedule-placement.ts';
+import {
+  idForKey,
+  SCHEDULER_COUNT,
+  schedulerOfId,
+} from '../../../src/record/schedule-placement.ts';
 import { errorOf } from '../../support/group-member.ts';
 import {
   bytesOf,
@@ -426,6 +431,24 @@ describe('an ID whose key changes', () => {
         );
       await sleep(4000);
       expect(await valuesIn(broker)).toEqual(ids);
+    }));
+
+  test('replaces a record that is stored while its reservation reads another ID', () =>
+    withMails({}, async ({ broker, sleep }) => {
+      await schedule(broker, 3000, [keyed('a', 'k', 'old')]);
+      // A generated ID is stored without a reservation.
+      const id = idForKey('0'.repeat(32), bytesOf('k'));
+      const read = Reflect.get(SchedulerLog.prototype, 'read');
+      vi.spyOn(SchedulerLog.prototype, 'read').mockImplementationOnce(async function* (
+        this: SchedulerLog,
+        ...args
+      ) {
+        await schedule(broker, 3000, [{ ...keyed(id, 'k', 'old'), hasNewId: true }]);
+        yield* read.apply(this, args);
+      });
+      await schedule(broker, 3000, [keyed('a', 'other'), keyed(id, 'other')]);
+      await sleep(4000);
+      expect(await valuesIn(broker)).toEqual(['a', id]);
     }));
 
   test('keeps its record if the new one is rejected', () =>
