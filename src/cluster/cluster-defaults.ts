@@ -112,15 +112,26 @@ export class ClusterDefaults {
       const limit = limitOf(config);
       return limit < 0 ? Infinity : limit;
     };
-    const limits = this.machines.flatMap((ids) => {
-      const configs = ids.flatMap((id) =>
-        id === this.modules.self ? this.own : (this.votes.get(id) ?? []),
-      );
-      return configs.length === 0 ? [] : Math.max(...configs.map(limitBy));
-    });
+    const limits = this.configsByMachine.map((configs) => Math.max(...configs.map(limitBy)));
     const lowest = limits.toSorted((a, b) => a - b).slice(0, this.majority);
     const limit = Math.max(limitBy(this.own), ...lowest);
     return limit === Infinity ? -1 : limit;
+  }
+
+  /** True if a majority would delete, so that some brokers do, although this one may not. */
+  majorityWould(deletes: (config: BrokerConfig) => boolean): boolean {
+    if (this.votes.size === 0) return deletes(this.own);
+    const inFavor = this.configsByMachine.filter((configs) => configs.every(deletes));
+    return inFavor.length >= this.majority;
+  }
+
+  /** Omits the machines without a vote. */
+  private get configsByMachine(): BrokerConfig[][] {
+    return this.machines
+      .map((ids) =>
+        ids.flatMap((id) => (id === this.modules.self ? this.own : (this.votes.get(id) ?? []))),
+      )
+      .filter((configs) => configs.length > 0);
   }
 
   private get peers() {

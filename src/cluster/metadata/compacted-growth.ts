@@ -5,7 +5,6 @@
 import type { BrokerApi } from '../../api/broker-api.ts';
 import { messageOf } from '../../base/error-message.ts';
 import { shellWord } from '../../base/shell-quoting.ts';
-import type { BrokerConfig } from '../../config/resolved-config.ts';
 import { isRestoring } from '../../metadata/archive-entries.ts';
 import { isCompacted } from '../../metadata/cleanup-policy.ts';
 import type { MetadataRequestOf } from '../../metadata/controller-requests.ts';
@@ -14,19 +13,22 @@ import type { MetadataImage } from '../../metadata/metadata-image.ts';
 import { topicConfigOf } from '../../metadata/topic-configs.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { withNext } from '../../model/problem.ts';
+import type { ClusterDefaults } from '../cluster-defaults.ts';
 
 export interface GrowthModules {
-  readonly config: BrokerConfig;
+  readonly defaults: Pick<ClusterDefaults, 'majorityWould'>;
   readonly broker: () => Pick<BrokerApi, 'listOffsets'>;
 }
 
 export async function rejectGrowthOfCompacted(
   image: MetadataImage,
   { name, partitionCount }: MetadataRequestOf<'add-partitions'>,
-  { config, broker }: GrowthModules,
+  { defaults, broker }: GrowthModules,
 ): Promise<void> {
   const topic = image.topic(name);
-  if (topic === undefined || !isCompacted(topicConfigOf(topic.configs, config))) return;
+  if (topic === undefined) return;
+  if (!defaults.majorityWould((config) => isCompacted(topicConfigOf(topic.configs, config))))
+    return;
   // A restore puts each record into its original partition.
   if (isRestoring(image, topic)) return;
   const isUsed = await hasRecords(topic, broker()).catch((error: unknown) => {

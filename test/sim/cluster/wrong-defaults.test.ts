@@ -85,6 +85,27 @@ test("a topic's own config needs no vote", () =>
     },
   ));
 
+test.each([
+  { ids: [1], outcome: 'grown' },
+  { ids: [2], outcome: 'grown' },
+  { ids: [3], outcome: 'grown' },
+  { ids: [1, 2], outcome: 'POLICY_VIOLATION' },
+  { ids: [1, 3], outcome: 'POLICY_VIOLATION' },
+  { ids: [2, 3], outcome: 'POLICY_VIOLATION' },
+])('adding partitions is $outcome if brokers $ids compact by default', ({ ids, outcome }) =>
+  inWorld(
+    { brokers: 3, settings, settingsOf: on(ids, { 'log.cleanup.policy': 'compact' }) },
+    async (world) => {
+      const broker = world.cluster.broker(1);
+      // The records have no keys, which a compacting leader would refuse.
+      await fill(world, { 'cleanup.policy': 'delete' });
+      await broker.alterTopicConfig('jobs', { 'cleanup.policy': null });
+      const grown = broker.addPartitions('jobs', 2);
+      expect(await grown.then(() => 'grown').catch(({ errorName }) => errorName)).toBe(outcome);
+    },
+  ),
+);
+
 test('a broker that is down keeps its vote across a restart of the others', () =>
   inWorld(
     { brokers: 3, settings, settingsOf: on([1, 2], { 'log.retention.ms': 8000 }) },
