@@ -20,6 +20,7 @@ export function registerDev(program: Command): void {
     .command('dev')
     .description('run a local cluster of real broker processes until Ctrl-C')
     .enablePositionalOptions()
+    .hook('preSubcommand', passOptions)
     .option(
       '--brokers <n>',
       'number of brokers (default: 3, or as many as the data directory has)',
@@ -54,6 +55,19 @@ export function registerDev(program: Command): void {
   );
   registerControl(dev, 'kill', 'kill a broker of the running "flotilla dev", as in a crash');
   registerControl(dev, 'restart', 'restart a broker of the running "flotilla dev"');
+}
+
+/** Commander gives the options before a subcommand only to `dev`, whose action does not run. */
+function passOptions(dev: Command, subcommand: Command): void {
+  for (const option of dev.options) {
+    const name = option.attributeName();
+    if (dev.getOptionValueSource(name) !== 'cli') continue;
+    if (!subcommand.options.some(({ long }) => long === option.long))
+      subcommand.error(`error: unknown option '${option.long}'`, {
+        code: 'commander.unknownOption',
+      });
+    subcommand.setOptionValueWithSource(name, dev.getOptionValue(name), 'cli');
+  }
 }
 
 function registerControl(dev: Command, name: ControlRequest['command'], help: string): void {

@@ -83,12 +83,14 @@ describe('flotilla dev', () => {
     const { dev, env } = await start('--config', config);
     const created = await flotilla(['topic', 'create', 'orders', '--json'], { env });
     expect(JSON.parse(created.stdout.toString())).toMatchObject({ replicationFactor: 2 });
-    const restart = ['dev', 'restart', '1', '--data', join(directory, 'data'), '--json'];
+    const restart = ['dev', '--data', join(directory, 'data'), '--json', 'restart', '1'];
     const limitIs = (bytes: number) =>
       eventually(async () => {
         const { stdout } = await flotilla(['topic', 'config', 'demo', '--broker', dev.urls[0]!]);
         expect(stdout.toString()).toMatch(new RegExp(`^max.message.bytes +${bytes} `, 'm'));
       });
+    const other = await flotilla(['dev', '--config', config, ...restart.slice(1)]);
+    expect(other.stderr).toMatch(/unknown option '--config'/i);
     writeFileSync(config, 'message.max.bytes: lots\n');
     expect((await flotilla(restart)).stderr).toContain('dev.yaml:1');
     await limitIs(500_000);
