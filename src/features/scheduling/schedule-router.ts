@@ -139,7 +139,7 @@ export class ScheduleRouter implements Scheduling {
     const call = { kind: 'schedule', topicId, version: 0, replaced: NO_USAGE } as const;
     const parts = divide(request.messages, ({ id }) => schedulerOfId(id)).map(
       ([partition, messages]) =>
-        this.modules.send(store, { ...call, partition, request: { ...request, messages } }),
+        this.sendVersioned(store, { ...call, partition, request: { ...request, messages } }),
     );
     turn?.pass();
     await allSettled(parts);
@@ -289,7 +289,11 @@ export class ScheduleRouter implements Scheduling {
   ): Promise<void> {
     await turn.begun;
     // Only the partitions of the first attempt can recognize a retry.
-    if (isStoredById) return this.scheduleById(store, topicId, request, turn);
+    if (isStoredById) {
+      // Without the flag, this attempt's own reservation would refuse the records that are left.
+      const messages = request.messages.map((message) => ({ ...message, hasNewId: true }));
+      return this.scheduleById(store, topicId, { ...request, messages }, turn);
+    }
     const parts = divide(request.messages, ({ id, key }) => schedulerOf(id, key));
     const stored = parts.map(async ([partition, messages]) => {
       const positions = new Map(found.length > 0 ? messages.map(({ id }, at) => [id, at]) : []);

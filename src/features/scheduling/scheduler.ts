@@ -223,8 +223,9 @@ export class Scheduler {
     for (const { id, hasNewId, afterRequest } of batches.flatMap(({ batch }) => batch)) {
       if (foreign.has(id)) throw idTaken(id, topic);
       if (afterRequest !== undefined) this.requireStored(afterRequest);
-      if (version > 0 && !hasNewId && !state.reservations.isReserved(topicId, id, version))
-        return { conflict: version };
+      // Version 0 is from before the upgrade was finalized, and is too late once the id is reserved.
+      if (!hasNewId && !state.reservations.isReserved(topicId, id, version))
+        return { conflict: version || 1 };
     }
     const mayBeLate = !('atMs' in time) && this.modules.clusterTime.isOpen;
     const headers = mayBeLate ? lateDelayHeaders(time.delayMs) : [];

@@ -674,6 +674,36 @@ describe('after the upgrade is finalized', () => {
       expect(await valuesIn(broker)).toEqual(['id0', ...IDS.slice(6)]);
     }));
 
+  test('an earlier request that arrives late does not leave two records with its ID', () =>
+    withMails({ brokers: 3, metadataLevel: 12 }, async ({ broker, cluster, sleep }) => {
+      await schedule(broker, HOUR_MS, [keyed('creates the internal topic')]);
+      beforeCalls((call) => call.kind === 'schedule' && call.version === 0 && sleep(1500));
+      const send = () => schedule(broker, 5000, [keyed('a', 'k')], { requestId: 'late' });
+      const retried = send().catch(send);
+      await sleep(50);
+      await finalize(broker);
+      await sleep(200);
+      await schedule(cluster.broker(2), 5000, [keyed('a', 'other')]);
+      await retried;
+      await sleep(15_000);
+      expect(await valuesIn(broker)).toEqual(['a']);
+    }));
+
+  test('the retry of a partly stored request stores the rest', () =>
+    withMails({ metadataLevel: 12 }, async ({ broker, sleep }) => {
+      const send = () => schedule(broker, 0, ofOneKey(IDS), { requestId: 'once' });
+      beforeCalls(({ kind, partition }) => {
+        if (kind === 'schedule' && partition === schedulerOfId(IDS[0]!))
+          throw new BrokerError('REQUEST_TIMED_OUT');
+      });
+      expect(await errorOf(send())).toBe('REQUEST_TIMED_OUT');
+      vi.restoreAllMocks();
+      await finalize(broker);
+      await send();
+      await sleep(1000);
+      expect((await valuesIn(broker)).map(String).toSorted()).toEqual(IDS.toSorted());
+    }));
+
   test('the retry of an earlier request delivers nothing twice', () =>
     withMails({ metadataLevel: 12 }, async ({ broker, sleep }) => {
       await schedule(broker, 0, ofOneKey(IDS), { requestId: 'once' });
