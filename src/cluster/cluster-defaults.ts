@@ -121,8 +121,10 @@ export class ClusterDefaults {
   /** True if a majority would delete, so that some brokers do, although this one may not. */
   majorityWould(deletes: (config: BrokerConfig) => boolean): boolean {
     if (this.votes.size === 0) return deletes(this.own);
-    const inFavor = this.configsByMachine.filter((configs) => configs.every(deletes));
-    return inFavor.length >= this.majority;
+    const machines = this.configsByMachine;
+    const inFavor = machines.filter((configs) => configs.every(deletes));
+    // If too few have registered, one keeps everything, unless a topic's own config overrides that.
+    return inFavor.length >= Math.min(this.majority, machines.length);
   }
 
   /** Omits the machines without a vote. */

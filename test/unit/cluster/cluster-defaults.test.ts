@@ -18,7 +18,7 @@ interface Peer {
   machine?: number;
 }
 
-function agreed(limit: number, peers: readonly Peer[]) {
+function defaultsOf(limit: number, peers: readonly Peer[]): ClusterDefaults {
   const defaults = new ClusterDefaults(
     resolveBrokerConfig([{ origin: 'test', settings: { [name]: limit } }]),
     {
@@ -38,7 +38,11 @@ function agreed(limit: number, peers: readonly Peer[]) {
     },
   );
   defaults.update();
-  return defaults.agreed((one) => one.logRetentionMs);
+  return defaults;
+}
+
+function agreed(limit: number, peers: readonly Peer[]): number {
+  return defaultsOf(limit, peers).agreed((one) => one.logRetentionMs);
 }
 
 test('something is deleted exactly if this broker and a majority would delete it', async () => {
@@ -73,4 +77,11 @@ test('a registration without defaults neither blocks a majority nor completes on
   expect(agreed(7, [current, older])).toBe(7);
   expect(agreed(1, [current, older])).toBe(7);
   expect(agreed(7, [older, older])).toBe(-1);
+});
+
+test("with few registered defaults, a majority would act only on a topic's own config", () => {
+  const older = { limit: 7, isOlder: true };
+  const defaults = defaultsOf(7, [older, older, older]);
+  expect(defaults.majorityWould(() => true)).toBe(true);
+  expect(defaults.majorityWould((one) => one.logRetentionMs >= 0)).toBe(false);
 });
