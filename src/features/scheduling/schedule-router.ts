@@ -72,6 +72,9 @@ interface SharedReservation {
 const ATTEMPTS_MS_MAX = 8000;
 const PAUSE_MS_MAX = 250;
 
+const placeById = ({ id }: ScheduledMessage): number => schedulerOfId(id);
+const placeByKey = ({ id, key }: ScheduledMessage): number => schedulerOf(id, key);
+
 export class ScheduleRouter implements Scheduling {
   private readonly modules: ScheduleRouterModules;
   private readonly order = new RequestOrder();
@@ -137,9 +140,8 @@ export class ScheduleRouter implements Scheduling {
     turn?: Turn,
   ): Promise<void> {
     const call = { kind: 'schedule', topicId, version: 0, replaced: NO_USAGE } as const;
-    const parts = divide(request.messages, ({ id }) => schedulerOfId(id)).map(
-      ([partition, messages]) =>
-        this.sendVersioned(store, { ...call, partition, request: { ...request, messages } }),
+    const parts = divide(request.messages, placeById).map(([partition, messages]) =>
+      this.sendVersioned(store, { ...call, partition, request: { ...request, messages } }),
     );
     turn?.pass();
     await allSettled(parts);
@@ -196,7 +198,7 @@ export class ScheduleRouter implements Scheduling {
           otherRequestIds: [],
         } as const;
         const responses = await allSettled(
-          divide(messages, ({ id }) => schedulerOfId(id)).map(([partition]) =>
+          divide(messages, placeById).map(([partition]) =>
             this.sendVersioned(store, {
               ...call,
               partition,
@@ -246,12 +248,13 @@ export class ScheduleRouter implements Scheduling {
     store: Topic,
     topicId: string,
     requests: readonly ScheduleRequest[],
+    place = placeByKey,
   ): Promise<Reservation> {
     const { topic, requestId, allowedKeys } = requests[0]!;
     const otherRequestIds = requests.slice(1).map((one) => one.requestId);
     const version = (this.version = versionAfter(this.version, this.modules.clock));
     const given = requests.flatMap(({ messages }) => messages.filter((one) => !one.hasNewId));
-    const places = given.map(({ id, key }) => schedulerOf(id, key));
+    const places = given.map(place);
     const reserved = await allSettled(
       store.partitions.map((_, partition) => {
         const [ids, ownIds]: [string[], string[]] = [[], []];
@@ -285,16 +288,17 @@ export class ScheduleRouter implements Scheduling {
     topicId: string,
     request: ScheduleRequest,
     turn: Turn,
-    { version, found, isStoredById }: Reservation,
+    reservation: Reservation,
   ): Promise<void> {
     await turn.begun;
     // Only the partitions of the first attempt can recognize a retry.
-    if (isStoredById) {
-      // Without the flag, this attempt's own reservation would refuse the records that are left.
-      const messages = request.messages.map((message) => ({ ...message, hasNewId: true }));
-      return this.scheduleById(store, topicId, { ...request, messages }, turn);
-    }
-    const parts = divide(request.messages, ({ id, key }) => schedulerOf(id, key));
+    const { isStoredById } = reservation;
+    const { version, found } = isStoredById
+      ? await this.reserve(store, topicId, [request], placeById)
+      : reservation;
+    // The suffix tells these batches from those of an attempt that was stored by id.
+    const requestId = isStoredById ? request.requestId : `${request.requestId}/k`;
+    const parts = divide(request.messages, isStoredById ? placeById : placeByKey);
     const stored = parts.map(async ([partition, messages]) => {
       const positions = new Map(found.length > 0 ? messages.map(({ id }, at) => [id, at]) : []);
       const old = found.filter(({ id }) => positions.has(id));
@@ -302,8 +306,7 @@ export class ScheduleRouter implements Scheduling {
         kind: 'schedule',
         partition,
         topicId,
-        // The suffix tells these batches from those of an attempt that was stored by id.
-        request: { ...request, requestId: `${request.requestId}/k`, messages },
+        request: { ...request, requestId, messages },
         version,
         replaced: { records: old.length, bytes: old.reduce((sum, { bytes }) => sum + bytes, 0) },
       });

@@ -674,20 +674,25 @@ describe('after the upgrade is finalized', () => {
       expect(await valuesIn(broker)).toEqual(['id0', ...IDS.slice(6)]);
     }));
 
-  test('an earlier request that arrives late does not leave two records with its ID', () =>
+  test.each([
+    ['one record', [], 'other'],
+    ['a batch', IDS, 'other'],
+    ['a batch', IDS, 'k'],
+  ])('a late request with %s leaves no ID twice (%#)', (_, others, key) =>
     withMails({ brokers: 3, metadataLevel: 12 }, async ({ broker, cluster, sleep }) => {
       await schedule(broker, HOUR_MS, [keyed('creates the internal topic')]);
       beforeCalls((call) => call.kind === 'schedule' && call.version === 0 && sleep(1500));
-      const send = () => schedule(broker, 5000, [keyed('a', 'k')], { requestId: 'late' });
+      const send = () => schedule(broker, 5000, ofOneKey(['a', ...others]), { requestId: 'late' });
       const retried = send().catch(send);
       await sleep(50);
       await finalize(broker);
       await sleep(200);
-      await schedule(cluster.broker(2), 5000, [keyed('a', 'other')]);
+      await schedule(cluster.broker(2), 5000, [keyed('a', key)]);
       await retried;
       await sleep(15_000);
-      expect(await valuesIn(broker)).toEqual(['a']);
-    }));
+      expect((await valuesIn(broker)).map(String).toSorted()).toEqual(['a', ...others].toSorted());
+    }),
+  );
 
   test('the retry of a partly stored request stores the rest', () =>
     withMails({ metadataLevel: 12 }, async ({ broker, sleep }) => {
@@ -747,7 +752,7 @@ describe('concurrent requests with different IDs', () => {
       await broker.ask(finalizeUpgrade, { isAutomatic: false });
       const storedByKey: string[] = [];
       beforeCalls((call) => {
-        if (call.kind === 'schedule' && call.version > 0)
+        if (call.kind === 'schedule' && call.request.requestId.endsWith('/k'))
           storedByKey.push(call.request.messages[0]!.id);
       });
       await Promise.all(IDS.map(send));
