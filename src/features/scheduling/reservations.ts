@@ -29,6 +29,8 @@ export class Reservations {
   private floor: number;
   /** No version in the maps is above this, so most attempts need no lookup. */
   private ceiling = 0;
+  /** True while an id that is not in the maps has never been reserved. */
+  private isComplete = true;
   /** By offset, when each hold ends. The earliest end comes first. */
   private readonly holds = new Map<number, number>();
 
@@ -40,6 +42,11 @@ export class Reservations {
   /** Call this for each version in the log that an earlier leader wrote. */
   raiseFloor(version: number): void {
     this.floor = Math.max(this.floor, version);
+  }
+
+  /** Call this if an earlier leader may have reserved ids. */
+  markIncomplete(): void {
+    this.isComplete = false;
   }
 
   /** Reserves all of the ids, or returns a version that the next attempt must exceed. */
@@ -59,7 +66,9 @@ export class Reservations {
     for (const hash of hashesOf(topicId, ids)) this.set(hash, Math.max(this.get(hash), version));
   }
 
+  /** Version 0 asks whether the id has never been reserved. */
   isReserved(topicId: string, id: string, version: number): boolean {
+    if (version === 0 && !this.isComplete) return false;
     return this.get(fnv1a(id, fnv1a(topicId))) === version;
   }
 
@@ -90,6 +99,7 @@ export class Reservations {
       this.holds.delete(offset);
     }
     if (nowMs < this.generationEndMs && this.versions.size < GENERATION_SIZE_MAX) return;
+    if (this.olderVersions.size > 0) this.markIncomplete();
     for (const version of this.olderVersions.values()) this.raiseFloor(version);
     [this.olderVersions, this.versions] = [this.versions, new Map()];
     this.generationEndMs = nowMs + GENERATION_MS;

@@ -164,6 +164,8 @@ export class Scheduler {
       clock.setTimer(LOAD_RETRY_MS, () => void this.load());
       return;
     }
+    if (this.modules.image().level >= SCHEDULE_BY_KEY_LEVEL)
+      this.state.reservations.markIncomplete();
     const ms = Math.round(clock.monotonic() - startedMs);
     logger.info('scheduled-records-loaded', { partition, records: this.pending, ms });
     this.dispatcher = new Dispatcher(this.log, this.state, this.modules);
@@ -223,7 +225,7 @@ export class Scheduler {
     for (const { id, hasNewId, afterRequest } of batches.flatMap(({ batch }) => batch)) {
       if (foreign.has(id)) throw idTaken(id, topic);
       if (afterRequest !== undefined) this.requireStored(afterRequest);
-      // Version 0 is from before the upgrade was finalized, and is too late once the id is reserved.
+      // Version 0 is from before finalizing, and is too late once the id may have been reserved.
       if (!hasNewId && !state.reservations.isReserved(topicId, id, version))
         return { conflict: version || 1 };
     }

@@ -6,10 +6,12 @@ import type { BrokerApi } from '../../../src/api/broker-api.ts';
 import { cancelScheduled, finalizeUpgrade } from '../../../src/broker/admin-operation-registry.ts';
 import type { ProducerConfig } from '../../../src/client/types/producer.ts';
 import type { SchedulerCall } from '../../../src/features/scheduling/requests.ts';
+import { schedulerCall } from '../../../src/features/scheduling/scheduler-call.ts';
 import { SchedulerLog } from '../../../src/features/scheduling/scheduler-log.ts';
 import { Scheduler } from '../../../src/features/scheduling/scheduler.ts';
 import * as handshake from '../../../src/gateway/ws/handshake-response.ts';
 import { BrokerError } from '../../../src/model/errors.ts';
+import { nodeId } from '../../../src/model/ids.ts';
 import { SCHEDULE_TOPIC } from '../../../src/model/topic-partition.ts';
 import type { Connection } from '../../../src/platform/network.ts';
 import {
@@ -692,6 +694,34 @@ describe('after the upgrade is finalized', () => {
       await sleep(15_000);
       expect((await valuesIn(broker)).map(String).toSorted()).toEqual(['a', ...others].toSorted());
     }),
+  );
+
+  test.each(['a new leader', 'a leader that has forgotten the reservation'])(
+    'a late request leaves no ID twice at %s',
+    (where) =>
+      withMails({ metadataLevel: 12 }, async ({ broker, cluster, sleep }) => {
+        let late: SchedulerCall | undefined;
+        beforeCalls((call) => {
+          late = call;
+          throw new BrokerError('REQUEST_TIMED_OUT');
+        });
+        expect(await errorOf(schedule(broker, HOUR_MS, [keyed('a')]))).toBe('REQUEST_TIMED_OUT');
+        vi.restoreAllMocks();
+        await finalize(broker);
+        await schedule(broker, HOUR_MS, [keyed('a', 'other')]);
+        if (where === 'a new leader') {
+          cluster.kill(1);
+          await cluster.startBroker(1);
+        } else {
+          for (const id of ['b', 'c']) {
+            await sleep(11_000);
+            await schedule(broker, 0, [keyed(id)]);
+          }
+        }
+        await sleep(5000);
+        await cluster.node(1).broker.askBroker(nodeId(1), schedulerCall, late!);
+        expect(await pendingIds(cluster.broker(1))).toEqual(['a']);
+      }),
   );
 
   test('the retry of a partly stored request stores the rest', () =>
