@@ -26,6 +26,7 @@ interface Pending {
   readonly stored: Stored;
   /** The record's key in the internal topic. */
   readonly name: string;
+  readonly firstOffset: number;
 }
 
 const REQUESTS_AT_ONCE = 32;
@@ -134,7 +135,7 @@ async function pendingIn(
   for await (const object of reader.entries()) {
     for (const batch of await reader.batchesOf(object)) {
       let claimed: Map<string, Pending> | undefined;
-      for (const { key, value, timestampMs } of iterateRecords(batch)) {
+      for (const { key, value, offset, timestampMs } of iterateRecords(batch)) {
         if (key === null) continue;
         const topic = topics.get(topicIdOf(key));
         if (topic === undefined) continue;
@@ -144,11 +145,10 @@ async function pendingIn(
           if (later.size > 0 && later.has(idOfPending(key))) continue;
           const before = pending.get(name);
           if (value !== null) {
-            // A replacement goes after the records that were scheduled before it.
-            pending.delete(name);
             // Copy the value, so that the buffer of the whole archive object can be garbage
             // collected.
-            pending.set(name, { topic, stored: decodeStored(value.slice()), name });
+            const stored = decodeStored(value.slice());
+            pending.set(name, { topic, stored, name, firstOffset: stored.firstOffset ?? offset });
           } else if (claimed !== undefined && before !== undefined) claimed.set(name, before);
           else pending.delete(name);
         } else if (value !== null) {
@@ -166,7 +166,7 @@ async function pendingIn(
     if (topic.isWhole === true && (await orDamage(isArchived(job, topic, claim))) === true)
       delivered(name);
   }
-  return [...pending.values()];
+  return [...pending.values()].toSorted((a, b) => a.firstOffset - b.firstOffset);
 }
 
 /** Searches the target partition for the batch of a claim that was unfinished at the deletion. */

@@ -74,6 +74,7 @@ interface Due {
   readonly topic: string;
   readonly version: number;
   readonly heldBy: number;
+  readonly firstOffset: number;
   readonly message: ScheduledMessage;
 }
 
@@ -186,7 +187,7 @@ export class DueRecordDelivery {
     const bytesMax = Math.min(CLAIM_BYTES, topicConfig.maxMessageBytes);
     const read = await this.readDue(target, timestampMs, bytesMax);
     const due = this.beforeHeld(
-      read.toSorted((a, b) => a.dueMs - b.dueMs),
+      read.toSorted((a, b) => a.dueMs - b.dueMs || a.firstOffset - b.firstOffset),
       timestampMs,
     );
     await this.removeReplaced(topicId, due);
@@ -306,6 +307,7 @@ export class DueRecordDelivery {
         topic: stored.topic,
         version: stored.version,
         heldBy: stored.heldBy,
+        firstOffset: stored.firstOffset ?? entry.offset,
         message,
       });
     }

@@ -12,7 +12,7 @@ import { retryInBackground } from '../../platform/background-retry.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { Logger } from '../../platform/logger.ts';
 import type { Entry } from './pending-record-index.ts';
-import { decodeStored, encodeStored, messageOf, topicIdOf } from './records.ts';
+import { decodeStored, encodeRewritten, topicIdOf } from './records.ts';
 import type { Change, SchedulerLog } from './scheduler-log.ts';
 import type { SchedulerState, Target } from './scheduler-state.ts';
 
@@ -106,7 +106,7 @@ export class LateDelays {
       const stored = decodeStored(record.value);
       const { partition } = stored;
       const dueMs = Math.min(stored.dueMs, correction.dueMs);
-      const value = encodeStored({ ...stored, dueMs }, messageOf(stored));
+      const value = encodeRewritten({ ...stored, dueMs }, correction.offset);
       batch.push([correction, { key: record.key, value }, partition]);
       bytes += value.length;
       if (bytes >= BATCH_BYTES) await flush();

@@ -54,6 +54,8 @@ export class DueIndex {
   private nextHeapId = 0;
   private ints: Int32Array[] = [];
   private floats: Float64Array[] = [];
+  /** By slot. Few records are rewritten, so the others have no field for this. */
+  private readonly firstOffsets = new Map<number, number>();
   private buckets = new Int32Array(BUCKETS_MIN).fill(NONE);
   /** The number of slots that are in use or on the free list. */
   private allocated = 0;
@@ -78,13 +80,22 @@ export class DueIndex {
   }
 
   /** Adds the record, or replaces the one with the same key. */
-  set(key: Uint8Array, heap: DueHeap, dueMs: number, offset: number, bytes = 0): void {
+  set(
+    key: Uint8Array,
+    heap: DueHeap,
+    dueMs: number,
+    offset: number,
+    bytes = 0,
+    firstOffset = offset,
+  ): void {
     let slot = this.slotOf(key);
     if (slot === NONE) slot = this.allocate();
     else this.leaveHeap(slot);
     this.setFloat(slot, DUE_MS, dueMs);
     this.setFloat(slot, OFFSET, offset);
     this.setInt(slot, BYTES, bytes);
+    if (firstOffset === offset) this.firstOffsets.delete(slot);
+    else this.firstOffsets.set(slot, firstOffset);
     this.enterHeap(heap, slot);
   }
 
@@ -104,6 +115,7 @@ export class DueIndex {
       this.setInt(before, NEXT, this.int(slot, NEXT));
     }
     this.setFloat(slot, OFFSET, NONE);
+    this.firstOffsets.delete(slot);
     this.setInt(slot, NEXT, this.free);
     this.free = slot;
     this.size -= 1;
@@ -244,7 +256,12 @@ export class DueIndex {
 
   private isBefore(a: number, b: number): boolean {
     const difference = this.float(a, DUE_MS) - this.float(b, DUE_MS);
-    return difference === 0 ? this.float(a, OFFSET) < this.float(b, OFFSET) : difference < 0;
+    return difference === 0 ? this.firstOffsetOf(a) < this.firstOffsetOf(b) : difference < 0;
+  }
+
+  private firstOffsetOf(slot: number): number {
+    const rewritten = this.firstOffsets.size > 0 ? this.firstOffsets.get(slot) : undefined;
+    return rewritten ?? this.float(slot, OFFSET);
   }
 
   private int(slot: number, field: number): number {

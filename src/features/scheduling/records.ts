@@ -37,6 +37,8 @@ export interface Stored {
    * attempt may have stored its record, so the other partitions are asked before delivery.
    */
   readonly heldBy: number;
+  /** Set if the record was rewritten, so that it keeps its place among those with its due time. */
+  readonly firstOffset?: number | null;
   readonly message: Uint8Array;
 }
 
@@ -149,10 +151,10 @@ export function partitionOfClaim(key: Uint8Array): number {
 }
 
 export function encodeStored(
-  fields: Pick<Stored, 'dueMs' | 'topic' | 'token' | 'version'> & Partial<Pick<Stored, 'heldBy'>>,
+  fields: Omit<Stored, 'partition' | 'message' | 'heldBy'> & Partial<Pick<Stored, 'heldBy'>>,
   message: ScheduledMessage,
 ): Uint8Array {
-  const { dueMs, topic, token, version, heldBy } = fields;
+  const { dueMs, topic, token, version, heldBy, firstOffset } = fields;
   const wire = messageToWire(message);
   wire.hasNewId = null;
   wire.afterRequest = null;
@@ -166,8 +168,14 @@ export function encodeStored(
     message: bytes,
     version: version || null,
     heldBy: heldBy || null,
+    firstOffset: firstOffset ?? null,
   };
   return StoredSchedule.encode(stored).finish();
+}
+
+/** Encodes a changed copy of the record at `offset`, which takes that record's place. */
+export function encodeRewritten(stored: Stored, offset: number): Uint8Array {
+  return encodeStored({ ...stored, firstOffset: stored.firstOffset ?? offset }, messageOf(stored));
 }
 
 /** The size of a pending record for `scheduled.topic.bytes.max`, which leaves out its version. */

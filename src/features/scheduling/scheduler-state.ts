@@ -188,9 +188,16 @@ export class SchedulerState {
       const requestId = cancelRequestIn(change.headers ?? []);
       if (requestId !== undefined) this.rememberCancelled(requestId, idOfPending(key));
     } else {
-      const { dueMs, partition, token, version } = decodeStored(value);
+      const { dueMs, partition, token, version, firstOffset } = decodeStored(value);
       const { heap } = this.target(topicIdOf(key), partition);
-      this.index.set(key, heap, dueMs, offset, countedBytes(key, value, version));
+      this.index.set(
+        key,
+        heap,
+        dueMs,
+        offset,
+        countedBytes(key, value, version),
+        firstOffset ?? offset,
+      );
       this.addToken(token, version);
       if (version > 0 && isReplacement(change.headers ?? []))
         this.rememberReplacement(key, version);

@@ -30,6 +30,7 @@ import { SchedulerState, type Target } from './scheduler-state.ts';
 import {
   cancelHeaders,
   decodeStored,
+  encodeRewritten,
   encodeStored,
   lateDelayHeaders,
   messageOf,
@@ -308,7 +309,7 @@ export class Scheduler {
       const late = state.lateDelays.get(entry.slot);
       const headers = late === undefined ? [] : lateDelayHeaders(late.delayMs);
       const key = keys.get(id)!;
-      state.write([{ key, value: encodeStored(fields, messageOf(stored)), headers }]);
+      state.write([{ key, value: encodeRewritten(fields, entry.offset), headers }]);
       reservations.hold(index.find(key)!);
       return true;
     };
@@ -424,27 +425,31 @@ export class Scheduler {
     const total = heaps.reduce((sum, { size }) => sum + size, 0);
     const entries = this.state.index.earliest(heaps, allowedKeys ? SEARCHED_MAX : limit);
     const isAllowed = keyFilter(allowedKeys);
-    const records: PendingRecord[] = [];
-    for await (const [, record] of this.log.read(entries)) {
+    // The read is in offset order, which differs for rewritten records.
+    const records: (PendingRecord | undefined)[] = entries.map(() => undefined);
+    for await (const [{ at }, record] of this.log.read(
+      entries.map((one, at) => ({ ...one, at })),
+    )) {
       if (record?.value == null) continue;
       const stored = decodeStored(record.value);
       const { id, partition, key, value } = messageOf(stored);
       if (!isAllowed(key)) continue;
-      records.push({
+      records[at] = {
         id,
         dueMs: stored.dueMs,
         partition,
         key: key && new Uint8Array(key.subarray(0, LISTED_KEY_BYTES_MAX)),
         valueBytes: value?.length ?? 0,
-      });
+      };
     }
-    if (total > SEARCHED_MAX && allowedKeys && records.length < limit) {
+    const listed = records.filter((one) => one !== undefined);
+    if (total > SEARCHED_MAX && allowedKeys && listed.length < limit) {
       throw new BrokerError(
         'POLICY_VIOLATION',
         'The topic has too many scheduled records to search them for the keys of this token; list them with one that may read all keys.',
       );
     }
-    return { total, records: records.toSorted((a, b) => a.dueMs - b.dueMs).slice(0, limit) };
+    return { total, records: listed.toSorted((a, b) => a.dueMs - b.dueMs).slice(0, limit) };
   }
 }
 

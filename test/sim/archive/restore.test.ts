@@ -123,12 +123,23 @@ test("a restore keeps the order of one key's scheduled records", async () => {
         one.ask(scheduleRecords, { topic: TOPIC, requestId: '', time, messages }),
       );
     }
+    // The last of these requests is a retry, which rewrites id1 in its place.
+    for (const [requestId, key, others] of [
+      ['once', 'other', []],
+      ['', 'k', ['last']],
+      ['once', 'other', []],
+    ] as const) {
+      const messages = ['id1', ...others].map((id) => message(id, { key: bytesOf(key) }));
+      await world.use((one) =>
+        one.ask(scheduleRecords, { topic: TOPIC, requestId, time, messages }),
+      );
+    }
     await world.sleep(5000);
     await world.caughtUp(TOPIC);
   });
   await withArchive({ bucket, seed: 2, brokers: 3 }, async (world) => {
     await world.restore();
-    expect(await pendingIds(world.broker)).toEqual([...ids.slice(1), 'id0']);
+    expect(await pendingIds(world.broker)).toEqual([...ids.slice(2), 'id0', 'id1', 'last']);
   });
 });
 

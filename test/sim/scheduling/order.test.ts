@@ -464,6 +464,40 @@ describe('an ID whose key changes', () => {
       expect(await valuesIn(broker)).toEqual(['a']);
     }));
 
+  test.each(['', ', also at new leaders'])(
+    'keeps its place among the records of its key if the new one is rejected%s',
+    (restarts) =>
+      withMails({ settings: { 'scheduled.topic.bytes.max': 3000 } }, async (world) => {
+        const { broker, cluster, sleep, now } = world;
+        await schedule(broker, 0, ofOneKey(IDS), { time: { atMs: Math.ceil(now()) + 20_000 } });
+        for (const key of IDS) {
+          const large = keyed('id3', key, 'x'.repeat(4000));
+          expect(await errorOf(schedule(broker, 0, [large]))).toBe('POLICY_VIOLATION');
+        }
+        if (restarts) {
+          cluster.kill(1);
+          await cluster.startBroker(1);
+        }
+        await sleep(5000);
+        expect(await pendingIds(cluster.broker(1))).toEqual(IDS);
+        await sleep(20_000);
+        expect(await valuesIn(cluster.broker(1))).toEqual(IDS);
+      }),
+  );
+
+  test.each([12, 13])('keeps its place if a request from level %i arrives again', (metadataLevel) =>
+    withMails({ metadataLevel }, async ({ broker, sleep, now }) => {
+      const time = { atMs: Math.ceil(now()) + 10_000 };
+      const send = () => schedule(broker, 0, [keyed('a', 'other')], { requestId: 'once', time });
+      await send();
+      if (metadataLevel === 12) await broker.ask(finalizeUpgrade, { isAutomatic: false });
+      await schedule(broker, 0, ofOneKey(['a', 'b']), { time });
+      await send();
+      await sleep(15_000);
+      expect(await valuesIn(broker)).toEqual(['a', 'b']);
+    }),
+  );
+
   test('keeps its latest record if earlier requests arrive again', () =>
     withMails({}, async ({ broker, sleep }) => {
       for (const key of [...IDS, ...IDS.slice(0, -1)])
