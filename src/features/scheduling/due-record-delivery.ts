@@ -186,7 +186,7 @@ export class DueRecordDelivery {
     const timestampMs = Math.floor((await clusterTime.read()).earliestMs);
     const bytesMax = Math.min(CLAIM_BYTES, topicConfig.maxMessageBytes);
     const read = await this.readDue(target, timestampMs, bytesMax);
-    const due = this.beforeHeld(
+    const due = this.withoutHeld(
       read.toSorted((a, b) => a.dueMs - b.dueMs || a.firstOffset - b.firstOffset),
       timestampMs,
     );
@@ -236,12 +236,16 @@ export class DueRecordDelivery {
     this.state.write([{ key: claimKey(topicId, partition), value }, ...tombstones]);
   }
 
-  /** The records before the first one whose replacement may still be in progress. */
-  private beforeHeld(due: readonly Due[], nowMs: number): readonly Due[] {
-    const held = due.findIndex(
-      ({ entry, dueMs }) => this.state.reservations.isHeld(entry) && nowMs - dueMs < HELD_MS_MAX,
-    );
-    return held < 0 ? due : due.slice(0, held);
+  /** Omits the records whose replacement may still be in progress, and later ones of their keys. */
+  private withoutHeld(due: readonly Due[], nowMs: number): readonly Due[] {
+    const heldKeys = new Set<string>();
+    return due.filter(({ entry, dueMs, message: { key } }) => {
+      if (this.state.reservations.isHeld(entry) && nowMs - dueMs < HELD_MS_MAX) {
+        if (key !== null) heldKeys.add(key.toBase64());
+        return false;
+      }
+      return heldKeys.size === 0 || key === null || !heldKeys.has(key.toBase64());
+    });
   }
 
   /**

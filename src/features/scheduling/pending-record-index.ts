@@ -144,9 +144,10 @@ export class DueIndex {
     while (taken.length < count) {
       let first: DueHeap | undefined;
       for (const heap of heaps) {
-        if (first === undefined || this.nextDueMs(heap) < this.nextDueMs(first)) first = heap;
+        if (heap.size === 0) continue;
+        if (first === undefined || this.isBefore(heap.slots[0]!, first.slots[0]!)) first = heap;
       }
-      if (first === undefined || first.size === 0 || this.nextDueMs(first) > untilMs) break;
+      if (first === undefined || this.nextDueMs(first) > untilMs) break;
       const slot = first.slots[0]!;
       taken.push([slot, this.leaveHeap(slot)]);
     }

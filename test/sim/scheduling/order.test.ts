@@ -17,6 +17,7 @@ import type { Connection } from '../../../src/platform/network.ts';
 import {
   idForKey,
   SCHEDULER_COUNT,
+  schedulerOf,
   schedulerOfId,
 } from '../../../src/record/schedule-placement.ts';
 import { errorOf } from '../../support/group-member.ts';
@@ -67,6 +68,13 @@ function beforeCalls(hook: (call: SchedulerCall) => unknown): void {
 }
 
 afterEach(() => void vi.restoreAllMocks());
+
+test("a list has one key's records in order, whichever partitions they are for", () =>
+  withMails({ partitionCount: 2 }, async ({ broker }) => {
+    const messages = ofOneKey(IDS).map((one, at) => ({ ...one, partition: at % 2 }));
+    await schedule(broker, HOUR_MS, messages);
+    expect(await pendingIds(broker)).toEqual(IDS);
+  }));
 
 describe('records of one key arrive in order', () => {
   test.each([
@@ -484,6 +492,20 @@ describe('an ID whose key changes', () => {
         expect(await valuesIn(cluster.broker(1))).toEqual(IDS);
       }),
   );
+
+  test('delays only the records of its key while the new one is rejected', () =>
+    withMails({ settings: { 'scheduled.topic.bytes.max': 3000 } }, async ({ broker, sleep }) => {
+      const neighbor = idsOf(99).find(
+        (key) => schedulerOf('c', bytesOf(key)) === schedulerOf('a', bytesOf('k')),
+      );
+      await schedule(broker, 500, [keyed('a'), keyed('b'), keyed('c', neighbor)]);
+      const large = keyed('a', 'other', 'x'.repeat(4000));
+      expect(await errorOf(schedule(broker, 0, [large]))).toBe('POLICY_VIOLATION');
+      await sleep(1200);
+      expect(await valuesIn(broker)).toEqual(['c']);
+      await sleep(5000);
+      expect(await valuesIn(broker)).toEqual(['c', 'a', 'b']);
+    }));
 
   test.each([12, 13])('keeps its place if a request from level %i arrives again', (metadataLevel) =>
     withMails({ metadataLevel }, async ({ broker, sleep, now }) => {
