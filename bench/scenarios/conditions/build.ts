@@ -19,6 +19,8 @@ const ASSEMBLY =
   /^sim[/\\](?:sim-cluster|simulated-client-listeners|web-socket-gateway|observers)\.ts$/;
 /** The world takes these from this checkout, because a release may lack a function that it calls. */
 const HELPERS = /^base[/\\]bytes\.ts$/;
+/** Every release gets this checkout's checksum, which is fast and has the same results. */
+const CHECKSUM = /^base[/\\]crc32c\.ts$/;
 
 const isWorld = (file: string): boolean => /^sim[/\\]/.test(file) && !ASSEMBLY.test(file);
 
@@ -80,7 +82,10 @@ function productFrom(source: string): Plugin {
           .map((root) => relative(root, target))
           .find((name) => !name.startsWith('..'));
         if (file === undefined) return undefined;
-        const isOwn = isWorld(file) || (HELPERS.test(file) && isWorld(relative(SOURCE, importer)));
+        const isOwn =
+          isWorld(file) ||
+          CHECKSUM.test(file) ||
+          (HELPERS.test(file) && isWorld(relative(SOURCE, importer)));
         return { path: join(isOwn ? SOURCE : source, file) };
       }),
   };
