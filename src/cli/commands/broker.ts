@@ -327,6 +327,9 @@ async function serve(
 ): Promise<void> {
   (await import('../../nodejs/heap-growth.ts')).limitHeapGrowth(config.shares.heap);
   setFlagsFromString(ONE_COLLECTOR);
+  // Limit V8's young generation before the broker's modules are loaded, because loading them would
+  // make it grow.
+  (await import('../../nodejs/young-generation-size.ts')).limitYoungSpace();
   const { startBroker } = await import('../../server/start-broker.ts');
   const { returnMemoryWhenIdle } = await import('../../nodejs/idle-gc.ts');
   const { startMinorGc } = await import('../../nodejs/minor-gc-trigger.ts');
