@@ -80,6 +80,12 @@ interface ConnectionListener {
  */
 const RECONNECT_MS_MAX = 20_000;
 /**
+ * Replaces that maximum if `connectionWaitMsMax` is set. With the default options, such a request
+ * fails after about 10 s at the earliest. It must see a round before then, or it would fail
+ * although the brokers are back.
+ */
+const LIMITED_WAIT_RECONNECT_MS_MAX = 8000;
+/**
  * A connection that lasts at least this long counts as stable. After several shorter ones in a row,
  * the client backs off instead of reconnecting in a tight loop.
  */
@@ -484,8 +490,10 @@ export class MainConnection {
     if (!lifetime || this.connectingFor === lifetime) return;
     this.connectingFor = lifetime;
     this.isRejected = false;
-    const { platform, retry: options, logger } = this.options;
+    const { platform, retry: options, logger, connectionWaitMsMax } = this.options;
     const { initialRetryTime = INITIAL_RETRY_MS, maxRetryTime = Infinity } = options;
+    const limitMs =
+      connectionWaitMsMax === undefined ? RECONNECT_MS_MAX : LIMITED_WAIT_RECONNECT_MS_MAX;
     const isSteady = platform.clock.monotonic() - this.connectedMs >= STEADY_MS;
     const hasNewLogin = this.loginVersion !== this.options.logins?.version;
     this.shortLivedConnections = isSteady || hasNewLogin ? 0 : this.shortLivedConnections + 1;
@@ -493,7 +501,7 @@ export class MainConnection {
       this.shortLivedConnections > 1 ? initialRetryTime * 2 ** this.shortLivedConnections : 0;
     for (let attempt = 1; ; attempt += 1) {
       if (waitMsMax > 0) {
-        waitMsMax = Math.min(waitMsMax, RECONNECT_MS_MAX, maxRetryTime);
+        waitMsMax = Math.min(waitMsMax, limitMs, maxRetryTime);
         const waitMs = platform.random.integer(0, Math.ceil(waitMsMax));
         await sleep(this.backoffClock, waitMs, lifetime.signal).catch(() => undefined);
       }

@@ -86,7 +86,8 @@ export interface KafkaConfig extends LoginOptions {
 
 export interface RetryOptions {
   /**
-   * The maximum backoff between two attempts, in ms. An idempotent producer waits at most 1000.
+   * The maximum backoff between two attempts, in ms. While it is connected, an idempotent producer
+   * waits at most 1000.
    * @default 30000
    */
   maxRetryTime?: Duration;

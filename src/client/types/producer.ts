@@ -63,8 +63,8 @@ export interface ProducerConfig {
   createPartitioner?: ICustomPartitioner;
   /**
    * Overrides individual fields of the client's `retry` option for this producer. Unless `retries`
-   * is set here, an idempotent producer retries at least once a second until `deliveryTimeoutMs`
-   * has passed.
+   * is set here, an idempotent producer retries until `deliveryTimeoutMs` has passed, and at least
+   * once a second while it is connected.
    */
   retry?: RetryOptions;
   /**

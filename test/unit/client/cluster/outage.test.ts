@@ -78,6 +78,21 @@ it('an admin request fails with KafkaJSNumberOfRetriesExceeded within 20 s if no
   await world.sim.run(admin.disconnect());
 });
 
+it('an admin request succeeds if the brokers are back from a long outage when it is made', async () => {
+  const admin = world.kafka().admin();
+  await world.sim.run(admin.connect());
+  // The backoff is random, and only a few outages end at the start of a long one.
+  for (let count = 0; count < 200; count += 1) {
+    outage();
+    await world.sim.run(world.pause(60_000), 90_000);
+    world.down.clear();
+    const found = await world.sim.run(admin.fetchTopicMetadata({ topics: ['t'] }), 30_000);
+    expect(found.topics).toMatchObject([{ name: 't' }]);
+    await world.sim.run(world.pause(2000));
+  }
+  await world.sim.run(admin.disconnect());
+});
+
 it("an admin client's metadata request for an unknown topic fails promptly with UNKNOWN_TOPIC_OR_PARTITION", async () => {
   const admin = world.kafka().admin();
   await world.sim.run(admin.connect());
