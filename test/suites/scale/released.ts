@@ -19,6 +19,7 @@ const RELEASES: readonly Release[] = [
   { version: '0.7.0', commit: '69b88d210' },
   { version: '0.12.0', commit: 'b2e23a786' },
   { version: '0.13.0', commit: '88b09f6ee' },
+  { version: '0.14.0', commit: 'd468671cc' },
 ];
 
 export const LAST_RELEASE = RELEASES.at(-1)!;
